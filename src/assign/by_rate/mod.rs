@@ -22,7 +22,8 @@ pub(crate) use packing::Demand;
 use packing::{Instance, NOBODY, Requirements};
 use parts::Part;
 use search::Best;
-pub(crate) use search::{FEW_MOVES, Outcome, USABLE};
+use search::FEW_MOVES;
+pub(crate) use search::{Outcome, USABLE};
 
 /// A plan that also holds under even traffic may take this many times as long as the quickest one.
 const LASTING_SLOWDOWN: f64 = 2.0;

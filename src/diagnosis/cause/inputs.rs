@@ -19,7 +19,7 @@ use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogHistories;
 use crate::diagnosis::evidence::{LossDeadline, ObservedGroup, Retention, Tracker, runs_on_schedule};
 use crate::diagnosis::forecast::partition_limits::may_have_backlog;
-use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, MissedForecast, PlannedGroup, StablePlanInputs};
+use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, HeldPlan, MissedForecast, PlannedGroup};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::COMMIT_GRACE;
@@ -39,7 +39,7 @@ pub(crate) struct CauseContext<'a> {
     pub logs: &'a LogHistories,
     pub tracker: &'a Tracker,
     /// The rates and backlogs that the group's plans are made from.
-    pub plan_inputs: Option<&'a StablePlanInputs>,
+    pub held_plan: Option<&'a Arc<HeldPlan>>,
     pub settings: AdviceSettings<'a>,
     pub now: At,
 }
@@ -212,7 +212,7 @@ impl CauseMemory {
             lag_rise::explain_group_lag_rise(&mut self.lag_history, group, input_past.as_deref(), outages, started);
         let changes = changes::membership_changes_of_group(&self.lag_history, group, &brokers.troubles, started, now);
         let poll =
-            GroupAfterPoll { group, basis: group.basis.as_ref(), plan_inputs: context.plan_inputs, changes: &changes };
+            GroupAfterPoll { group, basis: group.basis.as_ref(), held_plan: context.held_plan, changes: &changes };
         let missed_forecast = self.check_last_change_against_forecast(poll, started.at(now));
         Some(RecentHistory { input_past, lag_rise, changes, missed_forecast })
     }

@@ -1,5 +1,7 @@
 //! What the monitor remembers about a group between snapshots.
 
+use std::sync::Arc;
+
 use super::events::EventReporter;
 use super::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
@@ -8,7 +10,7 @@ use crate::diagnosis::cause::CauseMemory;
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
 use crate::diagnosis::evidence::{HiddenTopic, Tracker};
 use crate::diagnosis::forecast::ConsumerObservations;
-use crate::diagnosis::plan::StablePlanInputs;
+use crate::diagnosis::plan::HeldPlan;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::PAGES_AFTER;
 use crate::diagnosis::verdict::incident::Incidents;
@@ -42,7 +44,7 @@ pub(crate) struct GroupMemory {
     /// The group's severity and verdict at the last time that its lag data was up to date.
     pub verdict_before_data_went_stale: Option<(Severity, Verdict)>,
     pub event_reporter: EventReporter,
-    pub stable_plan_inputs: Option<StablePlanInputs>,
+    pub held_plan: Option<Arc<HeldPlan>>,
     pub consumer_observations: ConsumerObservations,
     pub cause: CauseMemory,
     /// The group's last offsets, stored while it has no members and no new commits. With them, a poll can update the

@@ -14,7 +14,9 @@ const MAX_ERROR_FACTOR_OF_COST_FIT: f64 = 1.25;
 /// Candidates for the largest fraction of its time that a caught-up member is busy. The estimate of each topic's
 /// processing cost tries them in order, and uses the first that explains all members' consume rates.
 const CAUGHT_UP_UTILIZATIONS_TO_TRY: [f64; 2] = [0.5, 1.0];
-const COST_FIT_ITERATIONS: usize = 100;
+const MAX_COST_FIT_ITERATIONS: usize = 100;
+/// The fit has converged once no cost changes by this fraction. Measured rates are far less exact.
+const COST_FIT_TOLERANCE: f64 = 0.001;
 /// The cap on the estimated processing cost of a record, as a multiple of the cheapest topic's. Beyond that, the cheap
 /// records are as good as free.
 const MAX_TOPIC_COST_RATIO: f64 = 1000.0;
@@ -118,7 +120,7 @@ impl Basis {
 /// Estimates the seconds that a record of each topic takes to process, by iterating from the initial guess `costs`.
 /// `busy` is the largest fraction of its time that a caught-up member works.
 fn fit_topic_costs(members: &[MemberThroughput], mut costs: Vec<f64>, busy: f64) -> Vec<f64> {
-    for _ in 0..COST_FIT_ITERATIONS {
+    for _ in 0..MAX_COST_FIT_ITERATIONS {
         let mut corrections = vec![(0.0, 0.0); costs.len()];
         for member in members {
             let (weighted_rate, log_speed_error) =
@@ -133,10 +135,16 @@ fn fit_topic_costs(members: &[MemberThroughput], mut costs: Vec<f64>, busy: f64)
                 corrections[*topic].1 += share;
             }
         }
+        let mut largest_step: f64 = 0.0;
         for (cost, (log_speed_error, weight)) in
             costs.iter_mut().zip(corrections).filter(|(_, (_, weight))| *weight > 0.0)
         {
-            *cost *= (-0.5 * log_speed_error / weight).exp();
+            let step = -0.5 * log_speed_error / weight;
+            *cost *= step.exp();
+            largest_step = largest_step.max(step.abs());
+        }
+        if largest_step < COST_FIT_TOLERANCE {
+            break;
         }
     }
     costs

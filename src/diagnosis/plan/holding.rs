@@ -1,243 +1,82 @@
-//! Keeps plans stable. Rates are noisy, so a plan that followed them would change in every poll. Plans are therefore
-//! made from figures (rates, backlogs and capacities) that the monitor keeps until they are clearly outdated. The
-//! figures depend only on the group's own polls, and keeping them runs no assignor.
+//! Keeps plans stable. Rates are noisy, so a plan that followed them would change in every poll. A group therefore holds
+//! the figures of one poll, and its plans are made from those until they are clearly outdated. If their recommendation
+//! does not work for the newest poll, the search runs on that poll instead.
+//!
+//! Only the group's polls decide which figures are held, and holding them runs no assignor. So the result does not
+//! depend on when a screen asks for it.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::solver::Solver;
-use super::{OptionRatingSettings, OptionSearchResult, Question};
-use crate::assign::{Assignment, Assignor};
+use super::{OptionRatingSettings, OptionSearchResult};
+use crate::diagnosis::forecast::Basis;
 use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
-use crate::diagnosis::forecast::{Basis, Pace};
-use crate::diagnosis::plan::options::change::AssignorAndScaleOut;
 use crate::diagnosis::plan::options::pools::consume_rate_to_drain_within;
 use crate::diagnosis::plan::options::review::SearchResultWithForecasts;
 use crate::model::At;
 
-/// The shortest time for which the rates and backlogs behind a plan are kept before newer ones may replace them.
-const MIN_PLAN_REFRESH_INTERVAL: Duration = Duration::from_secs(15);
-/// The longest time for which the rates and backlogs behind a plan are kept, even if the rates have not changed.
-const MAX_PLAN_INPUT_AGE: Duration = Duration::from_secs(300);
+/// Rates swing most right after a change, so for this long they replace no figures.
+const MIN_HOLD_TIME: Duration = Duration::from_secs(15);
+const MAX_HOLD_TIME: Duration = Duration::from_secs(300);
 /// A plan is recomputed once a member capacity, a required consume rate or a partition's speed limit has changed by
 /// more than this fraction.
 const RELATIVE_RATE_CHANGE_TO_REPLAN: f64 = 0.15;
-/// In how many consecutive rate samples another option must be the best before it replaces the recommended option.
-/// These samples span a minute.
-const SAMPLES_TO_CHANGE_ADVICE: usize = 3;
-/// How often the rates are sampled to check whether another change should be recommended.
-const RATE_SAMPLE_INTERVAL: Duration = Duration::from_secs(30);
-/// The extra fraction of member capacity that an option must leave unused before it may replace the recommended option.
-/// This keeps a briefly favourable rate from changing the advice.
-const CAPACITY_MARGIN_TO_CHANGE_ADVICE: f64 = 0.03;
 
-/// Groups with at least this many partitions cache the forecasts of their options across polls, because each forecast
-/// takes milliseconds. Smaller groups recompute them in every poll.
-const MIN_PARTITIONS_TO_CACHE_OPTIONS: usize = 200;
-
-/// A snapshot of a group's rates and backlogs, used to check whether the recommended option is still the best.
+/// A group's members, lags, rates and partition speed limits in one poll, with the search for its options.
 #[derive(Debug)]
-struct RateSample {
-    rates_and_backlogs: Pace,
-    sampled_at: At,
-    /// The best assignor switch or scale-out at this sample's rates, if it clears the lag within `--drain-within`.
-    best_change_draining_in_time: OnceLock<Option<AssignorAndScaleOut>>,
-    /// The baseline's plan without the moves that this sample, or an earlier one, showed to be needless.
-    simplified_plan: OnceLock<Assignment>,
-}
-
-/// A group's members, lags, rates and partition speed limits in one poll, with the lazily computed search for changes
-/// that reduce its lag.
-#[derive(Debug)]
-struct PlanInputs {
+pub(crate) struct HeldPlan {
     basis: Arc<Basis>,
-    partition_speed_limits: Arc<[PartitionSpeedLimit]>,
+    speed_limits: Arc<[PartitionSpeedLimit]>,
     polled_at: At,
-    option_search: OnceLock<Arc<OptionSearchResult>>,
-}
-
-/// The rates and backlogs that a group's plans are made from. They are kept across polls so that plans stay stable.
-#[derive(Debug, Clone)]
-pub(crate) struct StablePlanInputs {
-    /// The rates and backlogs that the recommendation normally comes from. They are kept for up to five minutes.
-    baseline_inputs: Arc<PlanInputs>,
-    /// Newer rates and backlogs, used when the latest poll contradicts the recommendation that follows from `baseline`.
-    recent_inputs: Arc<PlanInputs>,
-    /// Periodic samples of the group's rates since `baseline` was taken, oldest first. All are kept, so that a replaced
-    /// recommendation does not come back.
-    rate_samples: Vec<Arc<RateSample>>,
     pub(in crate::diagnosis::plan) rating_settings: OptionRatingSettings,
-    /// The options of a group with many partitions, with their forecasts. Cached until the plan inputs change.
-    cached_options: Option<Arc<OnceLock<Arc<SearchResultWithForecasts>>>>,
+    /// Runs on first use.
+    search: OnceLock<Arc<OptionSearchResult>>,
 }
 
-impl StablePlanInputs {
-    /// Whether these figures are too old to wait for the next poll that can be planned by rates.
+impl HeldPlan {
     pub(super) fn has_expired(&self, now: At) -> bool {
-        now.since(self.baseline_inputs.polled_at) >= MAX_PLAN_INPUT_AGE
+        now.since(self.polled_at) >= MAX_HOLD_TIME
     }
 
-    /// Returns the plan inputs to use after a poll that has found `basis` and `limits`. The previous inputs `held` are
-    /// kept unless they are outdated.
+    /// What to hold after a poll that has found `basis` and `limits`.
     pub(super) fn keep_or_renew(
-        held: Option<Self>,
+        held: Option<Arc<Self>>,
         basis: &Arc<Basis>,
         limits: &Arc<[PartitionSpeedLimit]>,
         rating_settings: OptionRatingSettings,
         now: At,
-    ) -> Self {
-        let OptionRatingSettings { program, drain_within: within } = rating_settings;
-        let figures_at = |basis: Arc<Basis>, at: At| {
-            Arc::new(PlanInputs {
-                basis,
-                partition_speed_limits: Arc::clone(limits),
-                polled_at: at,
-                option_search: OnceLock::new(),
-            })
-        };
-        let figures = |basis| figures_at(basis, now);
-        let newest = || figures(Arc::clone(basis));
-        let fits = |held: &Self| {
-            held.rating_settings.program == program && held.baseline_inputs.basis.has_same_assignment_as(basis)
-        };
-        // A partition limit that appears or ends makes every forecast wrong, so the figures are renewed at once.
-        let is_limited_alike = |held: &Self| held.recent_inputs.partition_speed_limits.is_empty() == limits.is_empty();
-        let mut cached_options = None;
-        let (baseline, recent, mut samples) = match held.filter(fits) {
-            Some(held)
-                if now.since(held.recent_inputs.polled_at) < MIN_PLAN_REFRESH_INTERVAL && is_limited_alike(&held) =>
-            {
-                cached_options = held.cached_options;
-                (held.baseline_inputs, held.recent_inputs, held.rate_samples)
-            }
-            Some(held) if held.baseline_inputs.basis.has_similar_rates_to(basis, within) => {
-                if held.has_expired(now) {
-                    (figures(basis.with_mean_write_rates(&held.rate_samples).into()), newest(), Vec::new())
-                } else if are_limits_similar(&held.baseline_inputs.partition_speed_limits, limits) {
-                    (held.baseline_inputs, newest(), held.rate_samples)
-                } else {
-                    // Changed limits do not make the baseline rates wrong. Limits change just after a rebalance, when
-                    // the newest rates are least reliable.
-                    (
-                        figures_at(Arc::clone(&held.baseline_inputs.basis), held.baseline_inputs.polled_at),
-                        newest(),
-                        Vec::new(),
-                    )
-                }
-            }
-            _ => {
-                let figures = newest();
-                (Arc::clone(&figures), figures, Vec::new())
-            }
-        };
-        if now.since(samples.last().map_or(baseline.polled_at, |last| last.sampled_at)) >= RATE_SAMPLE_INTERVAL {
-            samples.push(Arc::new(RateSample {
-                rates_and_backlogs: basis.pace.clone(),
-                sampled_at: now,
-                best_change_draining_in_time: OnceLock::new(),
-                simplified_plan: OnceLock::new(),
-            }));
-            cached_options = None;
-        }
-        let is_large = basis.pace.backlog.iter().map(Vec::len).sum::<usize>() >= MIN_PARTITIONS_TO_CACHE_OPTIONS;
-        let cached_options = is_large.then(|| cached_options.unwrap_or_default());
-        Self {
-            baseline_inputs: baseline,
-            recent_inputs: recent,
-            rate_samples: samples,
-            rating_settings,
-            cached_options,
-        }
-    }
-
-    /// The changes that could reduce the group's lag, each with its forecast. `newest` is the group in the latest poll.
-    pub(in crate::diagnosis::plan) fn options_with_forecasts(&self, newest: &Basis) -> Arc<SearchResultWithForecasts> {
-        match &self.cached_options {
-            Some(cached_options) => Arc::clone(
-                cached_options.get_or_init(|| self.reuse_or_redo_option_search(&self.recent_inputs.basis).into()),
-            ),
-            None => self.reuse_or_redo_option_search(newest).into(),
-        }
-    }
-
-    /// Reuses a cached search for options if its recommendation still works for `newest`, the group in the latest poll.
-    /// Otherwise searches again.
-    fn reuse_or_redo_option_search(&self, newest: &Basis) -> SearchResultWithForecasts {
-        let review_of = |figures: &PlanInputs| {
-            let review = || {
-                figures
-                    .basis
-                    .search_options_with_speed_limits(self.rating_settings, &figures.partition_speed_limits)
-                    .into()
+    ) -> Arc<Self> {
+        let still_fits = |held: &Arc<Self>| {
+            let are_rates_similar = || {
+                held.basis.has_similar_rates_to(basis, rating_settings.drain_within)
+                    && are_limits_similar(&held.speed_limits, limits)
             };
-            Arc::clone(figures.option_search.get_or_init(review))
+            !held.has_expired(now)
+                && held.rating_settings.program == rating_settings.program
+                && held.basis.has_same_assignment_as(basis)
+                // A partition limit that appears or ends makes every forecast wrong.
+                && held.speed_limits.is_empty() == limits.is_empty()
+                && (now.since(held.polled_at) < MIN_HOLD_TIME || are_rates_similar())
         };
-        let baseline = review_of(&self.baseline_inputs);
-        let simplified_plan = self.simplified_plan(&baseline);
-        let of_baseline = self.with_better_recommendation(&baseline).map(Arc::new).into_iter().chain([baseline]);
-        let reviews = of_baseline
-            .map(|review| simplified_plan.map(|plan| Arc::new(review.with_plan(plan))).unwrap_or(review))
-            .chain(std::iter::once_with(|| review_of(&self.recent_inputs)));
-        let rate = |held: Arc<OptionSearchResult>| SearchResultWithForecasts {
-            options: newest.forecast_options(&held, self.rating_settings),
-            search_result: held,
+        held.filter(still_fits).unwrap_or_else(|| {
+            let (basis, speed_limits) = (Arc::clone(basis), Arc::clone(limits));
+            Arc::new(Self { basis, speed_limits, polled_at: now, rating_settings, search: OnceLock::new() })
+        })
+    }
+
+    /// The changes that could reduce the group's lag, each with its forecast for `newest`, the group in the latest poll.
+    pub(in crate::diagnosis::plan) fn options_with_forecasts(&self, newest: &Basis) -> SearchResultWithForecasts {
+        let settings = self.rating_settings;
+        let search_on = |basis: &Basis| Arc::new(basis.search_options_with_speed_limits(settings, &self.speed_limits));
+        let forecast = |search_result: Arc<OptionSearchResult>| SearchResultWithForecasts {
+            options: newest.forecast_options(&search_result, settings),
+            search_result,
         };
-        let borne_out =
-            reviews.map(rate).find(|review| review.is_recommendation_valid(newest, self.rating_settings.drain_within));
-        let own_review = || {
-            rate(
-                newest
-                    .search_options_with_speed_limits(self.rating_settings, &self.recent_inputs.partition_speed_limits)
-                    .into(),
-            )
-        };
-        let SearchResultWithForecasts { search_result: held, options } = borne_out.unwrap_or_else(own_review);
-        SearchResultWithForecasts {
-            search_result: held,
-            options: options.with_approximate_flags(newest, self.rating_settings.program),
+        let mut found = forecast(Arc::clone(self.search.get_or_init(|| search_on(&self.basis))));
+        if !found.is_recommendation_valid(newest, settings.drain_within) {
+            found = forecast(search_on(newest));
         }
-    }
-
-    /// The baseline's plan, if backlogs have shifted so that it is better without some of its moves. A move that one sample
-    /// drops stays dropped, so that noise cannot make the plan flicker.
-    fn simplified_plan(&self, baseline: &OptionSearchResult) -> Option<&Assignment> {
-        let original = baseline.lag_balanced_assignment(&Question::of(Assignor::LagBalanced))?;
-        let mut latest = None;
-        for sample in &self.rate_samples {
-            latest = Some(sample.simplified_plan.get_or_init(|| {
-                let basis = self.basis_at(sample);
-                Solver::new(&basis, Some(baseline)).without_needless_moves(latest.unwrap_or(&original).clone())
-            }));
-        }
-        latest.filter(|plan| **plan != original)
-    }
-
-    fn basis_at(&self, sample: &RateSample) -> Basis {
-        Basis { pace: sample.rates_and_backlogs.clone(), ..Basis::clone(&self.baseline_inputs.basis) }
-    }
-
-    /// Returns a copy of the search result `baseline` that recommends another option, if that option cleared the lag in
-    /// time in several consecutive rate samples. It must be cheaper than the old one, unless the old one is too slow.
-    fn with_better_recommendation(&self, baseline: &OptionSearchResult) -> Option<OptionSearchResult> {
-        let recommended = baseline.choices.first()?;
-        let cure_at = |sample: &Arc<RateSample>| {
-            *sample.best_change_draining_in_time.get_or_init(|| {
-                let mut basis = self.basis_at(sample);
-                basis
-                    .pace
-                    .capacity
-                    .values_mut()
-                    .for_each(|capacity| *capacity *= 1.0 - CAPACITY_MARGIN_TO_CHANGE_ADVICE);
-                basis.best_change_draining_in_time(baseline, self.rating_settings)
-            })
-        };
-        let lasting = self.rate_samples.windows(SAMPLES_TO_CHANGE_ADVICE).filter_map(|run| {
-            let cure = cure_at(&run[0])?;
-            run.iter().all(|sample| cure_at(sample) == Some(cure)).then_some(cure)
-        });
-        let cheapest = lasting.min_by_key(|cure| cure.effort_sort_key())?;
-        (cheapest.effort_sort_key() < recommended.effort_sort_key() || !baseline.is_in_time)
-            .then(|| baseline.with_recommendation(cheapest))
+        SearchResultWithForecasts { options: found.options.with_approximate_flags(newest, settings.program), ..found }
     }
 }
 
@@ -251,20 +90,6 @@ fn are_limits_similar(before: &[PartitionSpeedLimit], now: &[PartitionSpeedLimit
 }
 
 impl Basis {
-    /// Returns a copy in which each partition's produce rate is averaged with its rates in `samples`, so that one
-    /// unusual poll does not decide the recommendation.
-    fn with_mean_write_rates(&self, samples: &[Arc<RateSample>]) -> Self {
-        let mut mean = self.clone();
-        for (polls, sample) in (2..).zip(samples) {
-            for pair in mean.pace.written.iter_mut().flatten().zip(sample.rates_and_backlogs.written.iter().flatten()) {
-                if let (Some(mean), Some(rate)) = pair {
-                    *mean += (rate - *mean) / f64::from(polls);
-                }
-            }
-        }
-        mean
-    }
-
     /// Whether both snapshots of the group can be planned by rates, and differ in little but their backlogs.
     pub(crate) fn is_planned_like(&self, other: &Self) -> bool {
         self.can_plan_by_rates()

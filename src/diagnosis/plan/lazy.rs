@@ -9,8 +9,7 @@ use super::bars::{self, TopicWord};
 use super::drain_range::DrainRange;
 use super::options::review::SearchResultWithForecasts;
 use super::{
-    Answer, Drawbacks, OptionRatingSettings, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
-    StablePlanInputs,
+    Answer, Drawbacks, HeldPlan, OptionRatingSettings, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
 };
 use crate::assign::Assignor;
 use crate::diagnosis::assessment::AssessedGroup;
@@ -50,7 +49,7 @@ impl DerefMut for PlannedGroup {
 /// Prepares a group's plans without running an assignor. `held` has the figures that earlier polls have kept for them.
 pub(crate) fn prepare(
     group: AssessedGroup,
-    held: &mut Option<StablePlanInputs>,
+    held: &mut Option<Arc<HeldPlan>>,
     settings: PlanSettings,
     now: At,
 ) -> PlannedGroup {
@@ -58,7 +57,7 @@ pub(crate) fn prepare(
     let inputs = if let Some(basis) = latest.filter(|_| group.metrics.is_some()) {
         let rating = OptionRatingSettings { program: group.program(), drain_within: settings.drain_within };
         let limits = group.consumers.partition_speed_limits.clone().unwrap_or_default();
-        *held = Some(StablePlanInputs::keep_or_renew(held.take(), basis, &limits, rating, now));
+        *held = Some(HeldPlan::keep_or_renew(held.take(), basis, &limits, rating, now));
         held.clone()
     } else {
         held.take_if(|held| held.has_expired(now));
@@ -66,7 +65,7 @@ pub(crate) fn prepare(
     };
     let has_assignment = group.basis.is_some() || group.metrics.is_some();
     let question = if has_assignment { Question::of(settings.assignor) } else { Question::default() };
-    PlannedGroup { assessed: group, lazy_plan: LazyPlan::from_stable_inputs(question, inputs) }
+    PlannedGroup { assessed: group, lazy_plan: LazyPlan::from_held(question, inputs) }
 }
 
 /// A group's plan, computed on first use and then cached.
@@ -75,7 +74,7 @@ pub struct LazyPlan {
     pub(crate) question: Question,
     origin: PlanOrigin,
     /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
-    plan_inputs: Option<StablePlanInputs>,
+    held: Option<Arc<HeldPlan>>,
     /// The changes that could reduce the group's lag, each with its forecast. Computed on first use.
     options_with_forecasts: OnceLock<Option<Arc<SearchResultWithForecasts>>>,
     cached_plan: OnceLock<Option<Box<PlanWithPartitionOwners>>>,
@@ -139,16 +138,16 @@ impl LazyPlan {
         Self {
             question: answer.plan.question.clone(),
             origin,
-            plan_inputs: self.plan_inputs.clone(),
+            held: self.held.clone(),
             options_with_forecasts: self.options_with_forecasts.clone(),
             cached_plan: Some(PlanWithPartitionOwners::new(answer, partitions)).into(),
             ..Self::default()
         }
     }
 
-    /// Creates a plan that will be made from `inputs`, which are older than the group's own rates but steadier.
-    pub(super) fn from_stable_inputs(question: Question, inputs: Option<StablePlanInputs>) -> Self {
-        Self { question, plan_inputs: inputs, ..Self::default() }
+    /// Creates a plan that will be made from `held` figures, which are older than the group's own rates but steadier.
+    pub(super) fn from_held(question: Question, held: Option<Arc<HeldPlan>>) -> Self {
+        Self { question, held, ..Self::default() }
     }
 
     /// Discards the cached plan. Call this after the group's members, lags or rates have changed.
@@ -163,7 +162,7 @@ impl LazyPlan {
 
     fn options_with_forecasts(&self, basis: &Basis) -> Option<&SearchResultWithForecasts> {
         self.options_with_forecasts
-            .get_or_init(|| Some(self.plan_inputs.as_ref()?.options_with_forecasts(basis)))
+            .get_or_init(|| Some(self.held.as_ref()?.options_with_forecasts(basis).into()))
             .as_deref()
     }
 

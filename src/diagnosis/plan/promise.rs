@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::solver::Solver;
-use super::{Question, StablePlanInputs};
+use super::{HeldPlan, Question};
 use crate::assign::{Assignor, TopicPartition};
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::{Drain, ObservedGroup, PartitionView};
@@ -41,7 +41,7 @@ pub(crate) struct GroupAfterPoll<'a> {
     pub group: &'a AssessedGroup,
     pub basis: Option<&'a Arc<Basis>>,
     /// The rates and backlogs that plans are made from.
-    pub plan_inputs: Option<&'a StablePlanInputs>,
+    pub held_plan: Option<&'a Arc<HeldPlan>>,
     /// The scale-outs, deployments and assignor changes around the group's incidents, oldest first.
     pub changes: &'a [Change],
 }
@@ -50,7 +50,7 @@ pub(crate) struct GroupAfterPoll<'a> {
 #[derive(Debug, Clone)]
 struct GroupBeforeChange {
     basis: Arc<Basis>,
-    plan_inputs: StablePlanInputs,
+    held_plan: Arc<HeldPlan>,
     backlog: u128,
     /// When the group's last rebalance before this poll ended.
     last_rebalance_ended_at: Option<Wall>,
@@ -126,13 +126,13 @@ impl ForecastTracker {
         if group.rebalances.ongoing.is_some() || assigned_at.is_some_and(|ended| now.since(ended) <= COMMIT_GRACE) {
             self.peak_backlog_in_rollout = self.peak_backlog_in_rollout.max(group.totals.lag);
         }
-        if let Some((basis, figures)) = poll.basis.zip(poll.plan_inputs)
+        if let Some((basis, figures)) = poll.basis.zip(poll.held_plan)
             && is_calm
             && basis.can_plan_by_rates()
         {
             self.group_in_latest_poll = Some(GroupBeforeChange {
                 basis: Arc::clone(basis),
-                plan_inputs: figures.clone(),
+                held_plan: Arc::clone(figures),
                 backlog: group.totals.lag,
                 last_rebalance_ended_at: assigned_at,
             });
@@ -216,9 +216,9 @@ impl GroupBeforeChange {
         if added == 0 && basis.current_assignor() == Some(assignor) {
             return None;
         }
-        let review = self.plan_inputs.options_with_forecasts(basis);
+        let review = self.held_plan.options_with_forecasts(basis);
         let solver =
-            Solver::new(basis, Some(&review.search_result)).with_rating_settings(self.plan_inputs.rating_settings);
+            Solver::new(basis, Some(&review.search_result)).with_rating_settings(self.held_plan.rating_settings);
         let forecast = solver.solve(&Question { members: added.try_into().ok()?, ..Question::of(assignor) }).ok()?;
         let old_owners = basis.input.members.iter().enumerate();
         let old_owners: HashMap<TopicPartition, usize> =

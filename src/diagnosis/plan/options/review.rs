@@ -32,7 +32,7 @@ pub(crate) struct OptionSearchResult {
     built_in: Vec<(AssignorAndScaleOut, Assignment)>,
     /// The recommended change drains all but the hot partitions within `--drain-within`.
     #[serde(default)]
-    pub(in crate::diagnosis::plan) is_in_time: bool,
+    is_in_time: bool,
     /// The changes that would help, with the recommended change first.
     pub(in crate::diagnosis::plan) choices: Vec<AssignorAndScaleOut>,
     /// The changes that add members, whether or not they help. Plans saved by 0.6.0 and earlier list only the helpful
@@ -113,21 +113,6 @@ impl OptionSearchResult {
         Some(basis.to_planned_change(self.fix_if_partitions_are_unlimited?))
     }
 
-    /// A copy of this search result that recommends the change `cure`, which must drain the lag in time.
-    pub(in crate::diagnosis::plan) fn with_recommendation(&self, cure: AssignorAndScaleOut) -> Self {
-        let others = self.choices.iter().copied().filter(|choice| *choice != cure);
-        Self { choices: std::iter::once(cure).chain(others).collect(), is_in_time: true, ..self.clone() }
-    }
-
-    /// A copy of this search result with another lag-balanced plan for the present members.
-    pub(in crate::diagnosis::plan) fn with_plan(&self, plan: &Assignment) -> Self {
-        let mut copy = self.clone();
-        for (_, members) in copy.plans.iter_mut().filter(|(more_members, _)| *more_members == 0) {
-            members.clone_from(&plan.members);
-        }
-        copy
-    }
-
     /// Runs `assignor` on the group with the new members in `growth`, and caches the assignment.
     fn add_assignment(&mut self, solver: &Solver<'_>, assignor: Assignor, growth: Vec<SubscriptionScaleOut>) {
         let choice = AssignorAndScaleOut { assignor, more_members: added_members(&growth) };
@@ -205,7 +190,7 @@ impl Basis {
 
     /// The best change in the cached search result `held` at the group's current rates. `None` unless it clears the lag
     /// in time, apart from partitions that no member could drain in time.
-    pub(in crate::diagnosis::plan) fn best_change_draining_in_time(
+    fn best_change_draining_in_time(
         &self,
         held: &OptionSearchResult,
         terms: OptionRatingSettings,

@@ -40,9 +40,8 @@ fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
         let metrics = Some(basis.now(&[]).metrics);
         let basis = Arc::new(basis);
         let at = At(15_000 * poll);
-        figures =
-            Some(StablePlanInputs::keep_or_renew(figures.take(), &basis, &Arc::default(), terms(Program::JAVA), at));
-        let lazy_plan = LazyPlan::from_stable_inputs(Question::default(), figures.clone());
+        figures = Some(HeldPlan::keep_or_renew(figures.take(), &basis, &Arc::default(), terms(Program::JAVA), at));
+        let lazy_plan = LazyPlan::from_held(Question::default(), figures.clone());
         let mut group = GroupView::named("g");
         group.metrics = metrics;
         group.basis = Some(basis);
@@ -95,32 +94,15 @@ fn a_plan_is_replaced_when_a_partition_gets_busy() {
 }
 
 #[test]
-fn a_held_recommendation_yields_once_a_cheaper_one_has_worked_for_a_minute() {
-    // Round robin leaves the first member 97 of 100, and then 92. That is too small a change for new figures.
-    let [tight, roomy] = [67.0, 62.0].map(|busiest| skewed([busiest, 38.0, 27.0], 15.0));
-    let planned_polls = |polls: Vec<Basis>| {
-        held(polls.into_iter()).iter().filter(|review| review.choices[0].assignor == Assignor::LagBalanced).count()
+fn a_recommendation_that_works_is_held_for_five_minutes_and_one_that_does_not_yields_at_once() {
+    let assignors = |polls: Vec<Basis>| -> Vec<Assignor> {
+        held(polls.into_iter()).iter().map(|review| review.choices[0].assignor).collect()
     };
-    assert_eq!(planned_polls([vec![tight.clone()], vec![roomy.clone(); 9], vec![tight.clone(); 2]].concat()), 6);
-    assert_eq!(planned_polls([vec![tight.clone()], vec![roomy; 4], vec![tight; 7]].concat()), 12);
-}
-
-#[test]
-fn the_rows_of_a_large_group_are_forecast_only_when_its_figures_are_renewed() {
-    let shared_lists = |members: usize| {
-        let (basis, mut figures) = (group(members, &vec![(30.0, 3000); 4 * members]), None);
-        let lists: Vec<_> = (0..10)
-            .map(|poll| {
-                let newest = Arc::new(basis.clone());
-                let at = At(2000 * poll);
-                let terms = terms(Program::JAVA);
-                figures = Some(StablePlanInputs::keep_or_renew(figures.take(), &newest, &Arc::default(), terms, at));
-                figures.as_ref().unwrap().options_with_forecasts(&basis)
-            })
-            .collect();
-        lists.windows(2).filter(|pair| Arc::ptr_eq(&pair[0], &pair[1])).count()
-    };
-    assert_eq!([2, 50].map(shared_lists), [0, 8]);
+    // Round robin leaves the first member 92, 97 or 101 of 100. Those are too small changes for new figures.
+    let [roomy, tight, overloaded] = [62.0, 67.0, 71.0].map(|busiest| skewed([busiest, 38.0, 27.0], 15.0));
+    let after_relief = assignors([vec![tight], vec![roomy.clone(); 21]].concat());
+    assert_eq!(after_relief, [vec![Assignor::LagBalanced; 20], vec![Assignor::RoundRobin; 2]].concat());
+    assert_eq!(assignors(vec![roomy, overloaded]), [Assignor::RoundRobin, Assignor::LagBalanced]);
 }
 
 #[test]
