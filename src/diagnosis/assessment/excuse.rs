@@ -244,10 +244,6 @@ impl Excuses {
         }
         Self { granted: granted.into(), worst_unexcused_partition: refused.map(|(_, partition)| partition) }
     }
-
-    pub(super) fn has_drain_excuse(&self) -> bool {
-        self.granted.iter().any(|granted| granted.earliest_expiring_excuse.excuse == LatenessExcuse::Drain)
-    }
 }
 
 /// The reason not to warn about a partition that no consumer is meant to read: its topic is abandoned, or its group is

@@ -19,7 +19,6 @@ use std::time::Duration;
 
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::learned::saved::{SavedBacklogHistory, Seconds};
-use crate::diagnosis::verdict::incident::Page;
 use crate::model::At;
 
 /// Younger records are left to the rules, and the group is compared with itself once and twice this long ago.
@@ -180,13 +179,13 @@ impl BacklogHistory {
     /// Decides whether the floor makes a late group critical, after [`Self::observe`] has recorded the poll. `age` is
     /// that of its oldest late record. Unless it `must_improve`, only getting worse counts. It takes ten minutes of
     /// watching to tell.
-    pub(super) fn judge(&self, age: TimeLag, must_improve: bool, page: Page, now: At) -> Option<FloorFinding> {
+    pub(super) fn judge(&self, age: TimeLag, must_improve: bool, is_page_open: bool, now: At) -> Option<FloorFinding> {
         let TimeLag::Known { time, error } = age else { return None };
         let UnbrokenWatch { since, last_poll: (polled_at, polled), .. } = self.watch?;
         if polled_at != now || now.since(since) < 2 * FLOOR_AGE {
             return None;
         }
-        let present = if page == Page::Open {
+        let present = if is_page_open {
             self.peak_in(now.minus(RECENT_PEAK_TIME + SAMPLE_PERIOD)..=now)
         } else {
             Backlog { age: time, ..polled }
@@ -230,7 +229,7 @@ mod tests {
             let records = 100 * age(second);
             let now = At(1000 * second as i64);
             history.observe(time_lag, records, now);
-            if history.judge(time_lag, must_improve, Page::None, now).is_some() {
+            if history.judge(time_lag, must_improve, false, now).is_some() {
                 minutes.push(second / 60);
             }
         }
@@ -252,7 +251,7 @@ mod tests {
         let after_restart_of = |seconds: i64| {
             let mut history = BacklogHistory::from_saved(&saved, At(-1000 * seconds));
             history.observe(age, 5000, At(0));
-            history.judge(age, true, Page::Open, At(0))
+            history.judge(age, true, true, At(0))
         };
         assert_eq!([30, 180].map(after_restart_of), [Some(FloorFinding::NoBetter), None]);
     }
@@ -281,7 +280,7 @@ mod tests {
             let time_lag = TimeLag::Known { time: Duration::from_secs(age), error: Duration::ZERO };
             let now = At(1000 * second as i64);
             history.observe(time_lag, records, now);
-            assert_eq!(history.judge(time_lag, true, Page::None, now), None, "{second}");
+            assert_eq!(history.judge(time_lag, true, false, now), None, "{second}");
         }
     }
 
@@ -307,7 +306,7 @@ mod tests {
             let bound = TimeLag::MoreThan(Duration::from_secs(second));
             let now = At(1000 * second as i64);
             history.observe(bound, 9000, now);
-            assert_eq!(history.judge(bound, true, Page::Open, now), None, "{second}");
+            assert_eq!(history.judge(bound, true, true, now), None, "{second}");
         }
     }
 }

@@ -7,13 +7,13 @@ use super::excuse::{
 use super::floor::{BacklogHistory, FLOOR_AGE, FloorFinding};
 use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
-use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryPoll};
+use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryEvent, RecoveryPoll};
 use crate::diagnosis::evidence::{
     AgeTrend, CatchUpForecast, ObservedGroup, PartitionLag, PartitionView, TimeLag, is_retry_topic,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEGLIGIBLE_LAG;
-use crate::diagnosis::verdict::incident::{Incidents, Page, PagePoll};
+use crate::diagnosis::verdict::incident::Incidents;
 use crate::diagnosis::verdict::{Finding, Reason};
 use crate::model::At;
 
@@ -47,7 +47,7 @@ pub(super) struct LateRecords {
 }
 
 impl LateRecords {
-    pub(super) fn of(group: &JudgedGroup<'_>, was_seen_on_time: bool, page: Page, now: At) -> Self {
+    pub(super) fn of(group: &JudgedGroup<'_>, was_seen_on_time: bool, has_paged: bool, now: At) -> Self {
         let is_due = |topic| was_seen_on_time && !is_retry_topic(topic);
         let is_unread = |row: &PartitionView| {
             !row.denied
@@ -64,7 +64,7 @@ impl LateRecords {
             // A fault that returns at each peak is still a fault. Jobs and rhythms keep their limits.
             let has_outgrown_usual_backlog = row.time_lag_limit.is_usual_backlog()
                 && is_due(&row.view.topic)
-                && (page != Page::None || row.time_lag.at_least() > Some(FLOOR_AGE));
+                && (has_paged || row.time_lag.at_least() > Some(FLOOR_AGE));
             let limit =
                 if has_outgrown_usual_backlog { group.thresholds.time_lag } else { row.time_lag_limit.max_time_lag() };
             let is_excused = || {
@@ -87,14 +87,13 @@ impl LateRecords {
         self.partitions.binary_search(&partition).is_ok()
     }
 
-    /// Moves the group's recovery and its page on by this poll. Returns why the page keeps the late records critical, if
+    /// Moves the group's recovery on by this poll. Returns why the page keeps the late records critical, if
     /// it does. `incidents` must not have seen the poll yet.
-    pub(super) fn update_page(
+    pub(super) fn update_recovery(
         &self,
         group: &ObservedGroup,
         backlog: GroupBacklog,
         (incidents, history): (&mut Incidents, &mut BacklogHistory),
-        may_still_drain: bool,
         conditions: &AssessmentContext<'_>,
     ) -> Option<PageReason> {
         let now = conditions.now;
@@ -105,23 +104,22 @@ impl LateRecords {
         let mut floor = None;
         // A partial sum would look like progress, so the page stays as it is.
         if self.is_complete {
-            let is_steady =
-                is_late && late().all(|partition| matches!(partition.signs.age_trend, Some(AgeTrend::Steady(_))));
-            let is_confirmed = self.is_recovery_confirmed(group, incidents);
-            let phase = incidents.phase.next(&RecoveryPoll {
+            let was_page_open = incidents.recovery.is_page_open();
+            let has_steady_age =
+                |partition: &PartitionView| matches!(partition.signs.age_trend, Some(AgeTrend::Steady(_)));
+            incidents.recovery = incidents.recovery.next(RecoveryEvent::Polled(&RecoveryPoll {
                 now,
+                drain_within: conditions.drain_within,
                 backlog,
+                is_measured: !conditions.is_backfilled_moment,
                 is_late,
-                may_wait_on_purpose: is_steady && !must_be_on_time,
-                is_confirmed,
-                has_partition_left_behind: late().any(|partition| partition.is_left_behind),
-                has_paged: incidents.page != Page::None,
+                is_steady: is_late && late().all(has_steady_age),
+                must_be_on_time,
                 has_own_limit,
-            });
-            // The interpolated backlogs of the past may make a promise, but only a measured one can break it.
-            if !conditions.is_backfilled_moment || phase.failure() == incidents.phase.failure() {
-                incidents.phase = phase;
-            }
+                is_confirmed: self.is_recovery_confirmed(group, incidents),
+                has_partition_left_behind: late().any(|partition| partition.is_left_behind),
+                drains_in_time: late().all(drains_in_time),
+            }));
             if !conditions.is_backfilled_moment {
                 history.observe(self.age, self.records, now);
                 let oldest = late().map(|partition| partition.time_lag).max_by_key(|age| age.at_least());
@@ -129,24 +127,13 @@ impl LateRecords {
                 // A retry topic never gets better, so its age must not page for a brief delay in another topic.
                 let is_old = |age: TimeLag| age.at_least() >= oldest.and_then(TimeLag::at_least).min(Some(FLOOR_AGE));
                 let must_improve = !has_own_limit && self.due_age.is_some_and(is_old);
-                floor = oldest.and_then(|age| history.judge(age, must_improve, incidents.page, now));
-            }
-            if is_late {
-                incidents.page = incidents.page.next(&PagePoll {
-                    now,
-                    must_be_on_time,
-                    is_below_floor: floor.is_some(),
-                    has_failed_recovery: incidents.phase.failure().is_some(),
-                    is_steady,
-                    is_recovery_confirmed: is_confirmed,
-                    drains_in_time: may_still_drain && late().all(drains_in_time),
-                });
+                floor = oldest.and_then(|age| history.judge(age, must_improve, was_page_open, now));
             }
         }
         match floor {
-            _ if !is_late || incidents.page != Page::Open => None,
             Some(finding) => Some(PageReason::Floor(finding)),
-            None if incidents.phase.failure().is_some() => Some(PageReason::FailedRecovery),
+            None if !is_late || !incidents.recovery.is_page_open() => None,
+            None if incidents.recovery.pages_for_failure() => Some(PageReason::FailedRecovery),
             // The partitions of any other group stop paging one by one, as each turns or settles.
             None => must_be_on_time.then_some(PageReason::NotOnTimeSoon),
         }

@@ -73,7 +73,6 @@ use late_records::LateRecords;
 pub(crate) use late_records::PageReason;
 pub(crate) use lateness::{BacklogTrend, Lateness, UnreadRecords};
 use members::CombinedFindings;
-use own_limit::UserSetLimitStatus;
 pub(crate) use reasoning::SeverityReasoning;
 pub(crate) use result::{AssessedGroup, Assessment};
 use severity::SeverityInputs;
@@ -169,21 +168,18 @@ fn assess_poll(
     );
     let lateness = most_late_partition.map_or_default(lateness_of);
     memory.incidents.late_period.record_timeliness(worst_partition_timeliness(&group), now);
-    let backlog = if memory.hidden_topics.is_empty() { total_backlog_if_complete(&group) } else { None };
-    let drain_deadline = memory.incidents.late_period.drain_deadline(backlog, drain_within, now);
+    let drain_deadline = memory.incidents.recovery.drain_deadline(drain_within, now);
     let drain = ExcuseWithDeadline::until(LatenessExcuse::Drain, drain_deadline);
     let excuses = Excuses::of(&group, ExcuseContext { now, drain_within, draining_excuse: drain });
 
     // Then the partitions. A limit that the user set comes first, and makes each late one critical.
-    let own_limit = UserSetLimitStatus::of(&group, drain, now);
-    let drains_to_own_limit = own_limit == UserSetLimitStatus::DrainsInTime;
-    let beyond_own_limit = if let UserSetLimitStatus::Missed(late) = own_limit { late } else { Box::default() };
+    let beyond_own_limit = own_limit::partitions_beyond(&group, drain, now);
     group.make_critical(&beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery, and so does the group's page.
     let is_critical_by_rules = group.rows().any(|row| row.judgement.severity == Severity::Critical);
-    let late = LateRecords::of(&group, evidence.was_seen_on_time, memory.incidents.page, now);
+    let late = LateRecords::of(&group, evidence.was_seen_on_time, memory.incidents.recovery.has_paged(), now);
     let remembered = (&mut *memory.incidents, &mut *memory.backlog_history);
-    let page_reason = late.update_page(&group, evidence.backlog, remembered, drain.is_valid_at(now), conditions);
+    let page_reason = late.update_recovery(&group, evidence.backlog, remembered, conditions);
     carry_over_unresolved_problems(&mut group, page_reason.map(|_| &late), memory, now);
 
     // Then the members, and the group.
@@ -210,10 +206,6 @@ fn assess_poll(
         incidents: memory.incidents,
     };
     let (severity, verdict, severity_reason) = inputs.decide_severity(&group, conditions);
-    // The drain deadline starts only when it lowers the severity. Otherwise it could run out while the group pages.
-    let is_promised = (drains_to_own_limit && severity > Severity::Critical)
-        || (excuses.has_drain_excuse() && severity > Severity::Warn);
-    memory.incidents.late_period.update_drain_deadline(backlog, is_promised.then_some(drain_deadline));
 
     if severity > Severity::Warn && !excuses.granted.is_empty() {
         // Events and JSON quote the findings, and this one speaks only for the other partitions.
@@ -231,7 +223,7 @@ fn assess_poll(
         excuses,
         missed_drain_deadline: (!drain.is_valid_at(now)).then_some(drain_deadline),
         partitions_over_user_set_limit: beyond_own_limit,
-        phase: memory.incidents.phase,
+        recovery: memory.incidents.recovery,
         records_without_commit: records_without_commit(&group),
         severity_reason,
         no_drain: members.no_drain,
@@ -305,12 +297,6 @@ fn worst_partition_timeliness(group: &JudgedGroup<'_>) -> Timeliness {
 /// Whether the committed offsets and log end offsets of all the group's partitions were read.
 fn are_all_offsets_read(group: &ObservedGroup) -> bool {
     group.progress_read && !group.totals.at_least()
-}
-
-/// The group's total backlog in records. `None` if a partition could not be read, because a partial sum would look like
-/// progress.
-fn total_backlog_if_complete(group: &ObservedGroup) -> Option<u64> {
-    if are_all_offsets_read(group) { group.totals.behind()?.try_into().ok() } else { None }
 }
 
 /// The unread records in partitions without a commit, except in abandoned topics and dormant groups.

@@ -10,7 +10,7 @@ use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::learned::saved::VanishedBacklog;
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::logs::inflow::ProducerStop;
-use crate::diagnosis::evidence::recovery::GroupPhase;
+use crate::diagnosis::evidence::recovery::Recovery;
 use crate::diagnosis::evidence::{NoDrain, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Readers, Reason};
@@ -28,7 +28,7 @@ pub(crate) struct SeverityReasoning {
     pub missed_drain_deadline: Option<At>,
     /// The indexes of the partitions that exceed the limit which the user set for this group.
     pub partitions_over_user_set_limit: Box<[usize]>,
-    pub phase: GroupPhase,
+    pub recovery: Recovery,
     /// The unread records in partitions without a commit. No lag includes them, but `lagtop check` counts them.
     pub records_without_commit: Option<UnreadRecords>,
     pub severity_reason: SeverityReason,
@@ -58,7 +58,7 @@ impl SeverityReasoning {
 impl AssessedGroup {
     /// Whether the group pages because a recovery missed its forecast, and the lost ground is not regained.
     pub(crate) fn has_failed_recovery(&self) -> bool {
-        self.judgement.severity == Severity::Critical && self.severity_assessment().phase.failure().is_some()
+        self.judgement.severity == Severity::Critical && self.severity_assessment().recovery.pages_for_failure()
     }
 
     /// Whether the group is critical only because it has yet to get on time, and not for a stop or a growing backlog.

@@ -19,7 +19,7 @@
 //! | `trend` | the direction of a lag, and its sparkline |
 //! | `drain_time` | the one function that computes drain times |
 //! | `retention`, `loss_deadline` | what a topic keeps, and the one function that says when unread records are deleted |
-//! | `recovery` | the phase of a member's recovery, and of a group's |
+//! | `recovery` | whether a group is clear, in trouble, recovering or has failed to, and whether it has paged |
 //! | `drain` | a drain time, or why there is none |
 //! | `freshness` | when facts become stale, and which gaps between reads are outages |
 //! | `samples` | a time series in bounded memory |

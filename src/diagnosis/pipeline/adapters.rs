@@ -227,7 +227,7 @@ pub(crate) fn update_tracker(
         is_explicitly_selected: settings.is_explicitly_selected,
         has_lasting_incident: memory.has_incident_old_enough_to_page(now),
         current_incident_began: memory.incidents.open_or_reopenable_incident(now).map(|incident| incident.began),
-        phase: memory.incidents.phase,
+        recovery: memory.incidents.recovery,
         may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,

@@ -86,7 +86,7 @@ impl InactiveGroupOffsets {
             && group.problems.is_empty()
             && group.drains.is_none()
             // A promise is broken by the passing of time.
-            && group.severity_assessment().phase.promise().is_none()
+            && group.severity_assessment().recovery.promise().is_none()
             && !group.partitions.iter().any(|row| may_soon_lose_records(row, context.now));
         if !is_at_rest {
             return None;

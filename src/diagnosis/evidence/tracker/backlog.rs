@@ -403,7 +403,7 @@ pub(super) fn backlog_trends(
     let trend = trouble.backlog.observe_owner_trend(owner);
     if let Some(ages) = &mut trouble.time_lag_plateau {
         // Where a recovery turns into a slow loss, the age stays level for some minutes. That must not end the matter.
-        ages.has_backlog_grown |= poll.phase.failure().is_some();
+        ages.has_backlog_grown |= poll.recovery.pages_for_failure();
     }
     // The age of a backlog that was growing hardly falls at first when it drains.
     let ages = trouble.time_lag_plateau.filter(|ages| !ages.has_backlog_grown || trend != Direction::Falling);

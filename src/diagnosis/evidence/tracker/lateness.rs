@@ -57,7 +57,7 @@ pub(super) fn update_backlog_direction(
     let recovery = phase.recovery();
     let is_confirmed = recovery.is_some_and(|recovery| recovery.is_confirmed);
     // Without the owner's own recovery, an earlier one counts only for as long as the group keeps its promise.
-    let has_no_recovery = !is_confirmed && context.poll.phase.promise().is_none();
+    let has_no_recovery = !is_confirmed && context.poll.recovery.promise().is_none();
     for reading in assigned.iter_mut() {
         let records = reading.lag_in_records();
         reading.track.lagging_or_unassigned_state.update_if_present(|trouble| match &mut trouble.backlog_extremes {
@@ -210,7 +210,8 @@ fn update_backlog_extremes(
             None
         },
         records_produced_per_time_lag_limit: input.map(|input| (input * limit.as_secs_f64()) as u64),
-        gains_as_forecast: owner.trend.direction == Some(Direction::Falling) && context.poll.phase.promise().is_some(),
+        gains_as_forecast: owner.trend.direction == Some(Direction::Falling)
+            && context.poll.recovery.promise().is_some(),
     };
     let after =
         if committed.is_some() { before.updated_after_commit(sample) } else { before.updated_after_stall(total) };

@@ -62,7 +62,7 @@ use super::freshness::Looks;
 use super::learned::saved::SavedGroup;
 use super::learned::{LearnedBehavior, Wait, WaitKind};
 use super::ledger::Ledger;
-use super::recovery::{GroupBacklog, GroupPhase};
+use super::recovery::{GroupBacklog, Recovery};
 use super::{PartitionLag, Reset};
 use crate::assign::program::Program;
 use crate::diagnosis::tuning::{
@@ -255,7 +255,7 @@ impl Tracker {
                 context: &context,
             };
             let mut phase = state.tracker.phase.next(&input);
-            if poll.phase != GroupPhase::Cleared {
+            if poll.recovery != Recovery::Clear {
                 input.add_to_group_backlog(phase, &mut backlog);
             }
             workload.progress = workload.progress.in_phase(phase, poll);

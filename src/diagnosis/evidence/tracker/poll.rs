@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, TimeLagLimit, Workload};
 use crate::assign::client::Client;
 use crate::assign::program::Program;
-use crate::diagnosis::evidence::recovery::{GroupBacklog, GroupPhase, RecoveryShare};
+use crate::diagnosis::evidence::recovery::{GroupBacklog, Recovery, RecoveryShare};
 use crate::diagnosis::evidence::{
     Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Retention, Thresholds, TimeLag,
 };
@@ -52,8 +52,8 @@ pub(crate) struct GroupPoll<'a> {
     pub has_lasting_incident: bool,
     /// When the group's incident began, if it is open or may still reopen.
     pub current_incident_began: Option<At>,
-    /// The phase of the group's incident after the previous poll.
-    pub phase: GroupPhase,
+    /// Where the group stood after the previous poll.
+    pub recovery: Recovery,
     /// Returns whether a topic may count as abandoned just because enough time has passed.
     pub may_count_as_abandoned: &'a dyn Fn(&Name) -> bool,
     /// How long a rewind or an outage is remembered.

@@ -23,7 +23,7 @@ impl Tracker {
             let began = poll.now.minus(now.since(began));
             self.has_unfinished_run = partitions.iter().any(|partition| self.was_left_unfinished(partition, began));
         }
-        let is_failing = self.has_unfinished_run || poll.phase.failure().is_some();
+        let is_failing = self.has_unfinished_run || poll.recovery.pages_for_failure();
         // Three outages of a service can be as regular as the runs of a job.
         if is_failing || self.learned.waits.is_service() { None } else { scheduled_job_period(poll.rebalances, now) }
     }

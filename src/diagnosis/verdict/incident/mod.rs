@@ -1,7 +1,6 @@
 //! Incidents: the times in which a group is in trouble. An incident opens on evidence of trouble, and closes only on
 //! evidence of recovery. This module reads the verdicts of the rules, and never the history of an offset.
 
-mod page;
 mod spell;
 
 use std::sync::Arc;
@@ -9,14 +8,13 @@ use std::time::Duration;
 
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedIncident, SavedPromise};
-use crate::diagnosis::evidence::recovery::{FailedRecovery, GroupPhase};
+use crate::diagnosis::evidence::recovery::{Promise, Recovery, RecoveryEvent};
 use crate::diagnosis::evidence::{HiddenTopic, PartitionEvidence, PartitionLag, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER};
 use crate::model::{At, Name, Wall};
-pub(crate) use page::{Page, PagePoll};
+use spell::OverTimeLagLimitPeriod;
 pub(crate) use spell::Timeliness;
-use spell::{BacklogDrainDeadline, OverTimeLagLimitPeriod};
 
 /// The most incidents that are kept for one group.
 const MAX_KEPT_INCIDENTS_PER_GROUP: usize = 16;
@@ -99,7 +97,7 @@ pub(crate) struct JudgedPartition<'a> {
     pub commit: Option<i64>,
     pub evidence: &'a PartitionEvidence,
     pub judgement: &'a Judgement,
-    /// Whether its records are late, and the group's [`Page`] keeps such records critical.
+    /// Whether its records are late, and the group's page keeps such records critical.
     pub is_held_by_page: bool,
 }
 
@@ -125,8 +123,9 @@ pub(crate) struct Incidents {
     /// The group's incidents, oldest first; `None` if there are none.
     list: Option<Arc<Vec<Incident>>>,
     was_seen_healthy: bool,
-    pub phase: GroupPhase,
-    pub page: Page,
+    /// Whether the group has not caught up since its last incident began.
+    has_backlog_of_last_incident: bool,
+    pub recovery: Recovery,
     pub late_period: OverTimeLagLimitPeriod,
 }
 
@@ -161,29 +160,27 @@ impl Incidents {
         partitions.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
         let verdicts = vec![VerdictSpan { at: started.when(since), verdict, severity }];
         let incident = Incident { began, or_earlier, ended: None, severity: worst, verdicts, stuck: Vec::new() };
-        let mut spell = OverTimeLagLimitPeriod::default();
-        spell.deadline =
-            drain.map(|(due, lowest_backlog)| BacklogDrainDeadline { due: started.when(due), lowest_backlog });
+        let has_paged = worst == Severity::Critical;
         // Earlier releases did not save how far a failed recovery had come. Such a group must be on time instead.
-        let lowest_backlog = lowest_before_relapse.unwrap_or(0);
-        let failure = relapsed.then_some(FailedRecovery { lowest_backlog, opens_page: true });
-        let phase = match promise {
-            Some(promise) => GroupPhase::Recovering { promise: promise.to_forecast(started), failure },
-            None => GroupPhase::InTrouble { failure },
-        };
-        let page = match (worst, severity) {
-            (_, Severity::Critical) => Page::Open,
+        let ground_to_regain = relapsed.then(|| lowest_before_relapse.unwrap_or(0));
+        let promise = promise.map(|promise| Promise {
+            low: promise.to_forecast(started),
+            due: drain.map(|(due, _)| started.when(due)),
             // The time between the two processes does not count against the forecast.
-            (Severity::Critical, _) => Page::Suspended { forecast_at: At::default() },
-            _ => Page::None,
+            in_time_at: (severity != Severity::Critical).then(At::default),
+        });
+        let recovery = match (promise, ground_to_regain) {
+            (Some(promise), _) => Recovery::Recovering { has_paged, promise, ground_to_regain },
+            (None, Some(ground_to_regain)) => Recovery::Failed { has_paged: true, ground_to_regain },
+            (None, None) => Recovery::InTrouble { has_paged },
         };
         Some(Self {
             unrecovered_partitions: partitions,
             list: Some(Arc::new(vec![incident])),
             was_seen_healthy: false,
-            phase,
-            page,
-            late_period: spell,
+            has_backlog_of_last_incident: true,
+            recovery,
+            late_period: OverTimeLagLimitPeriod::default(),
         })
     }
 
@@ -191,16 +188,17 @@ impl Incidents {
     pub(crate) fn open_incident_to_save(&self, started: Wall) -> Option<SavedIncident> {
         let open = self.open_incident()?;
         let latest = open.verdicts.last()?;
+        let (promise, relapsed) = (self.recovery.promise(), self.recovery.pages_for_failure());
         Some(SavedIncident {
             began: started.at(open.began),
             or_earlier: open.or_earlier,
             worst: open.severity,
             latest: (latest.severity, latest.verdict),
             since: started.at(latest.at),
-            relapsed: self.phase.failure().is_some(),
-            lowest_before_relapse: self.phase.failure().map(|failure| failure.lowest_backlog),
-            promise: self.phase.promise().map(|promise| SavedPromise::new(promise, started)),
-            drain: self.late_period.deadline.map(|promise| (started.at(promise.due), promise.lowest_backlog)),
+            relapsed,
+            lowest_before_relapse: self.recovery.ground_to_regain().filter(|_| relapsed),
+            promise: promise.map(|promise| SavedPromise::new(promise.low, started)),
+            drain: promise.and_then(|promise| Some((started.at(promise.due?), promise.low.backlog as u64))),
         })
     }
 
@@ -266,7 +264,7 @@ impl Incidents {
     ) -> Vec<(usize, Unresolved)> {
         let (before, mut carried) = (std::mem::take(&mut self.unrecovered_partitions), Vec::new());
         self.unrecovered_partitions.reserve_exact(before.len());
-        let has_failed_recovery = self.phase.failure().is_some();
+        let has_failed_recovery = self.recovery.pages_for_failure();
         for (index, judged) in partitions.enumerate().filter(|(_, judged)| !is_hidden(judged.topic, hidden)) {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
@@ -338,9 +336,9 @@ impl Incidents {
     /// The incident that trouble at `now` would belong to. An age that swings around the limit is one incident. So is a
     /// job whose runs only get back below its limit.
     pub(crate) fn open_or_reopenable_incident(&self, now: At) -> Option<&Incident> {
-        let is_same_backlog = self.phase != GroupPhase::Cleared;
         let last = self.list.as_ref()?.last()?;
-        (is_same_backlog || last.ended.is_none_or(|ended| now.since(ended) <= INCIDENT_REOPEN_WINDOW)).then_some(last)
+        (self.has_backlog_of_last_incident || last.ended.is_none_or(|ended| now.since(ended) <= INCIDENT_REOPEN_WINDOW))
+            .then_some(last)
     }
 
     /// Records the group's final verdict of a poll, which may open, extend or close an incident. `age` is the age of
@@ -356,21 +354,20 @@ impl Incidents {
         }
         let or_earlier = !self.was_seen_healthy;
         self.was_seen_healthy |= is_fine;
-        if is_fine && age.is_at_most(COMPLETE) {
-            self.phase = GroupPhase::Cleared;
-            self.page = Page::None;
-        }
-        if span.severity == Severity::Critical {
-            self.page = Page::Open;
-        }
+        let has_caught_up = is_fine && age.is_at_most(COMPLETE);
+        self.has_backlog_of_last_incident &= !has_caught_up;
+        self.recovery = match span.severity {
+            Severity::Critical => self.recovery.next(RecoveryEvent::Critical),
+            Severity::Warn => self.recovery.next(RecoveryEvent::Warned),
+            _ if has_caught_up => self.recovery.next(RecoveryEvent::CaughtUp),
+            _ => self.recovery,
+        };
         if self.open_incident().is_none() {
             if span.severity > Severity::Warn {
                 return;
             }
             let reopens = self.open_or_reopenable_incident(now).is_some();
-            if !reopens || self.phase == GroupPhase::Cleared {
-                self.phase = GroupPhase::InTrouble { failure: None };
-            }
+            self.has_backlog_of_last_incident = true;
             let list = Arc::make_mut(self.list.get_or_insert_default());
             if let Some(last) = list.last_mut().filter(|_| reopens) {
                 last.ended = None;
