@@ -177,13 +177,13 @@ impl Pipeline<'_> {
             metadata: self.context.cluster_state,
             logs: self.context.partition_offset_histories,
             tracker: &memory.evidence_tracker,
+            backlog_history: &memory.backlog_history,
             held_plan: memory.held_plan.as_ref(),
             settings: AdviceSettings {
                 target_drain_time: preferences.drain_within,
                 shows_advice: preferences.advice,
                 command_config: rules.command_config(),
                 has_group_time_lag_threshold: rules.settings_for_group(&group.id).has_group_specific_time_lag_limit,
-                history_retention: preferences.keep,
             },
             now: self.context.now,
         };
@@ -247,7 +247,6 @@ pub(super) fn diagnose_past_moment(
     let conditions = context.assessment_context();
     let assessment =
         assessment::assess(&observed, &evidence, &forecast, &findings, &mut memory.for_assessment(), &conditions);
-    memory.cause.record_lag(&observed, &memory.evidence_tracker, context.preferences.keep);
     let mut group = ExplainedGroup::default();
     group.assessed = AssessedGroup::new(observed, forecast, findings, assessment);
     display::view_of(group, evidence.likely_time_lag, facts, memory, context)

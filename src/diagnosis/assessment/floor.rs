@@ -1,4 +1,4 @@
-//! The floor under all rules: a group that is late and gets no better is critical. [`BacklogHistory::judge`] compares ages
+//! The floor under all rules: a group that is late and gets no better is critical. [`Floor::judge`] compares ages
 //! and lags that lagtop has seen. It uses no rate, no forecast and no phase, so a mistake in those cannot hide a broken
 //! group.
 //!
@@ -13,11 +13,12 @@
 //! A member that drains its partitions in turn leaves one of them ageing. If that one passes five minutes after the
 //! page has ended, the floor can bring the page back until the partition's turn comes.
 
-use std::collections::VecDeque;
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::diagnosis::evidence::TimeLag;
+use crate::diagnosis::evidence::history::{BacklogHistory, DETAILED_SPAN, MAX_DETAILED_STEP, Peak};
 use crate::diagnosis::evidence::learned::saved::{SavedBacklogHistory, Seconds};
 use crate::model::At;
 
@@ -27,16 +28,14 @@ pub(super) const FLOOR_AGE: Duration = Duration::from_secs(300);
 const PEAK_RADIUS: Duration = Duration::from_secs(60);
 /// While a page is open, the present stands for the peak in this time. Where a recovery leaves the floor behind, each
 /// commit would otherwise end the page, and the next poll bring it back.
-const RECENT_PEAK_TIME: Duration = Duration::from_secs(20);
+const RECENT_PEAK_TIME: Duration = Duration::from_secs(30);
 /// An age is clearly different by this much in five minutes. A group that reads 19 of 20 records ages by more.
 const CLEAR_AGE_CHANGE: Duration = Duration::from_secs(10);
-/// The polls of this time share a sample.
-const SAMPLE_PERIOD: Duration = Duration::from_secs(20);
 /// The state file has little room, so the samples of this time share a peak there.
 const SAVED_PERIOD: Duration = Duration::from_secs(60);
-/// A group whose records are at most this old needs no samples: it counts as having no backlog. A burst must have a
-/// sample within [`PEAK_RADIUS`], or its drain would later seem to be a rise from nothing.
-const MAX_UNSAMPLED_AGE: Duration = PEAK_RADIUS.saturating_sub(SAMPLE_PERIOD);
+/// A group whose records are at most this old has no peak: it counts as having no backlog. A burst must have a
+/// peak within [`PEAK_RADIUS`], or its drain would later seem to be a rise from nothing.
+const MAX_UNSAMPLED_AGE: Duration = PEAK_RADIUS.saturating_sub(MAX_DETAILED_STEP);
 
 /// The age of a group's oldest unread record, and the number of its unread records.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -46,8 +45,10 @@ struct Backlog {
 }
 
 impl Backlog {
-    fn peak(self, other: Self) -> Self {
-        Self { age: self.age.max(other.age), records: self.records.max(other.records) }
+    fn highest_in(history: &BacklogHistory, times: RangeInclusive<At>) -> Self {
+        let peaks = history.peaks().filter(|(at, _)| times.contains(at));
+        let peak = peaks.map(|(_, peak)| peak).fold(Peak::default(), Peak::max);
+        Self { age: peak.age(), records: peak.records() }
     }
 
     /// Whether the age is lower by more than `margin`, or the records are fewer by more than arrive in that time. A young
@@ -71,12 +72,10 @@ pub(crate) enum FloorFinding {
     NoBetter,
 }
 
-/// A group's backlog in the last minutes.
+/// What the floor knows besides the peaks in the group's history.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct BacklogHistory {
+pub(crate) struct Floor {
     watch: Option<UnbrokenWatch>,
-    /// The start of each sample's period, and the peak in that period. The oldest comes first.
-    samples: VecDeque<(At, Backlog)>,
 }
 
 /// The time for which lagtop has known the group's backlog without a gap.
@@ -88,9 +87,9 @@ struct UnbrokenWatch {
     oldest_written_at: At,
 }
 
-impl BacklogHistory {
+impl Floor {
     /// Records a poll that has read all offsets of the group.
-    pub(super) fn observe(&mut self, age: TimeLag, records: u64, now: At) {
+    pub(super) fn observe(&mut self, history: &mut BacklogHistory, age: TimeLag, records: u64, now: At) {
         let (age, error) = match age {
             TimeLag::Known { time, error } => (time, error),
             // A lower bound rises with the time watched, whatever the group does.
@@ -110,92 +109,78 @@ impl BacklogHistory {
         };
         let since = watch.map_or(now, |watch| watch.since);
         self.watch = Some(UnbrokenWatch { since, last_poll: (now, Backlog { age, records }), oldest_written_at });
-        self.add_sample(Backlog { age, records }, now);
+        if age > MAX_UNSAMPLED_AGE {
+            history.note_peak(Peak::new(age, records));
+        }
     }
 
     /// Records a poll in which the group's commits were unchanged, and this many records arrived.
-    pub(crate) fn observe_standstill(&mut self, new_records: u64, now: At) {
+    pub(crate) fn observe_standstill(&mut self, history: &mut BacklogHistory, new_records: u64, now: At) {
         let Some(UnbrokenWatch { last_poll: (at, last), .. }) = self.watch else { return };
         let age = if last.age.is_zero() { last.age } else { last.age + now.since(at) };
         let age = TimeLag::Known { time: age, error: Duration::ZERO };
-        self.observe(age, last.records.saturating_add(new_records), now);
+        self.observe(history, age, last.records.saturating_add(new_records), now);
     }
 
-    /// The history as the state file stores it, for a group that was last read at `seen`.
-    pub(crate) fn to_saved(&self, seen: At) -> Option<SavedBacklogHistory> {
-        let watch = self.watch.filter(|_| !self.samples.is_empty())?;
-        let minute = |(at, _): &(At, Backlog)| seen.since(*at).as_secs() / SAVED_PERIOD.as_secs();
-        let samples: Vec<_> = self.samples.iter().copied().collect();
-        let peaks = samples.chunk_by(|a, b| minute(a) == minute(b)).map(|samples| {
-            let peak = samples.iter().map(|(_, backlog)| *backlog).fold(Backlog::default(), Backlog::peak);
-            (seen.since(samples[samples.len() / 2].0).into(), peak.age.into(), peak.records)
+    /// The peaks as the state file stores them, for a group that was last read at `seen`.
+    pub(crate) fn to_saved(&self, history: &BacklogHistory, seen: At) -> Option<SavedBacklogHistory> {
+        let mut by_period = BTreeMap::<u64, Peak>::new();
+        for (at, peak) in history.peaks().filter(|(at, _)| seen.since(*at) < DETAILED_SPAN) {
+            let highest = by_period.entry(seen.since(at).as_secs() / SAVED_PERIOD.as_secs()).or_default();
+            *highest = highest.max(peak);
+        }
+        let watch = self.watch.filter(|_| !by_period.is_empty())?;
+        let peaks = by_period.into_iter().rev().map(|(periods, peak)| {
+            (SAVED_PERIOD.mul_f64(periods as f64 + 0.5).into(), peak.age().into(), peak.records())
         });
         Some(SavedBacklogHistory { watched: seen.since(watch.since).into(), peaks: peaks.collect() })
     }
 
-    /// Continues the history of an earlier process. After a long restart, it begins anew as after any other gap.
-    pub(crate) fn from_saved(saved: &SavedBacklogHistory, seen: At) -> Self {
-        let sample = |&(ago, age, records): &(Seconds, Seconds, u64)| {
+    /// Continues the watch of an earlier process. After a long restart, it begins anew as after any other gap.
+    pub(crate) fn from_saved(saved: &SavedBacklogHistory, history: &mut BacklogHistory, seen: At) -> Self {
+        let restored = |&(ago, age, records): &(Seconds, Seconds, u64)| {
             (seen.minus(ago.into()), Backlog { age: age.into(), records })
         };
-        let samples: VecDeque<_> = saved.peaks.iter().map(sample).collect();
-        let oldest_written_at = samples.iter().map(|(at, backlog)| at.minus(backlog.age)).min();
-        let watch = samples.back().zip(oldest_written_at).map(|((_, last), oldest_written_at)| UnbrokenWatch {
+        let peaks = || saved.peaks.iter().map(restored);
+        history.carry_peaks(peaks().map(|(at, peak)| (at, Peak::new(peak.age, peak.records))));
+        let oldest_written_at = peaks().map(|(at, peak)| at.minus(peak.age)).min();
+        let watch = peaks().next_back().zip(oldest_written_at).map(|((_, last), oldest_written_at)| UnbrokenWatch {
             since: seen.minus(saved.watched.into()),
-            last_poll: (seen, *last),
+            last_poll: (seen, last),
             oldest_written_at,
         });
-        Self { watch, samples }
-    }
-
-    fn add_sample(&mut self, backlog: Backlog, now: At) {
-        let needed_from = now.minus(2 * FLOOR_AGE + PEAK_RADIUS);
-        while self.samples.front().is_some_and(|(at, _)| *at < needed_from) {
-            self.samples.pop_front();
-        }
-        if backlog.age <= MAX_UNSAMPLED_AGE {
-            if self.samples.is_empty() {
-                self.samples.shrink_to_fit();
-            }
-            return;
-        }
-        let period = At(now.0.saturating_sub(now.0.rem_euclid(SAMPLE_PERIOD.as_millis() as i64)));
-        match self.samples.back_mut() {
-            Some((at, peak)) if *at == period => *peak = peak.peak(backlog),
-            _ => self.samples.push_back((period, backlog)),
-        }
-    }
-
-    /// The peak of the samples whose periods begin in this range.
-    fn peak_in(&self, starts: RangeInclusive<At>) -> Backlog {
-        let samples = self.samples.iter().filter(|(at, _)| starts.contains(at));
-        samples.map(|(_, backlog)| *backlog).fold(Backlog::default(), Backlog::peak)
-    }
-
-    fn peak_around(&self, time: At) -> Backlog {
-        self.peak_in(time.minus(PEAK_RADIUS)..=time.plus(PEAK_RADIUS).minus(SAMPLE_PERIOD))
+        Self { watch }
     }
 
     /// Decides whether the floor makes a late group critical, after [`Self::observe`] has recorded the poll. `age` is
     /// that of its oldest late record. Unless it `must_improve`, only getting worse counts. It takes ten minutes of
     /// watching to tell.
-    pub(super) fn judge(&self, age: TimeLag, must_improve: bool, is_page_open: bool, now: At) -> Option<FloorFinding> {
+    pub(super) fn judge(
+        &self,
+        history: &BacklogHistory,
+        age: TimeLag,
+        must_improve: bool,
+        is_page_open: bool,
+        now: At,
+    ) -> Option<FloorFinding> {
         let TimeLag::Known { time, error } = age else { return None };
         let UnbrokenWatch { since, last_poll: (polled_at, polled), .. } = self.watch?;
         if polled_at != now || now.since(since) < 2 * FLOOR_AGE {
             return None;
         }
         let present = if is_page_open {
-            self.peak_in(now.minus(RECENT_PEAK_TIME + SAMPLE_PERIOD)..=now)
+            Backlog::highest_in(history, now.minus(RECENT_PEAK_TIME)..=now)
         } else {
-            Backlog { age: time, ..polled }
+            // It is rounded as the earlier ones are.
+            Backlog { age: time, records: Peak::new(time, polled.records).records() }
         };
         if present.age <= FLOOR_AGE {
             return None;
         }
+        let peak_around = |time: At| Backlog::highest_in(history, time.minus(PEAK_RADIUS)..=time.plus(PEAK_RADIUS));
         // The age is interpolated between two samples of the log end, and may be off by their distance.
         let mut earlier = [1, 2]
-            .map(|times| (self.peak_around(now.minus(times * FLOOR_AGE)), (times * CLEAR_AGE_CHANGE).max(error)))
+            .map(|times| (peak_around(now.minus(times * FLOOR_AGE)), (times * CLEAR_AGE_CHANGE).max(error)))
             .into_iter();
         if earlier.clone().all(|(then, margin)| present.is_clearly_worse_than(then, margin)) {
             return Some(FloorFinding::GetsWorse);
@@ -210,6 +195,25 @@ impl BacklogHistory {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::diagnosis::evidence::history::HistoryPoll;
+
+    #[derive(Default)]
+    struct Watched {
+        floor: Floor,
+        history: BacklogHistory,
+    }
+
+    impl Watched {
+        fn observe(&mut self, age: TimeLag, records: u64, now: At) {
+            let poll = HistoryPoll { at: now, lag: records.cast_signed(), ..HistoryPoll::default() };
+            self.history.record(&poll, Duration::MAX, Duration::ZERO);
+            self.floor.observe(&mut self.history, age, records, now);
+        }
+
+        fn judge(&self, age: TimeLag, must_improve: bool, is_page_open: bool, now: At) -> Option<FloorFinding> {
+            self.floor.judge(&self.history, age, must_improve, is_page_open, now)
+        }
+    }
 
     /// The minutes in which the floor applies to a group that receives 100 records a second for an hour. `age` gives the
     /// age of its oldest record at each second.
@@ -222,7 +226,7 @@ mod tests {
     }
 
     fn critical_minutes_with(error: Duration, must_improve: bool, age: impl Fn(u64) -> u64) -> Vec<u64> {
-        let mut history = BacklogHistory::default();
+        let mut history = Watched::default();
         let mut minutes = Vec::new();
         for second in (0..3600).step_by(2) {
             let time_lag = TimeLag::Known { time: Duration::from_secs(age(second)), error };
@@ -245,11 +249,12 @@ mod tests {
     #[test]
     fn a_saved_history_decides_at_once_unless_the_restart_took_long() {
         let age = TimeLag::Known { time: Duration::from_mins(20), error: Duration::ZERO };
-        let mut history = BacklogHistory::default();
+        let mut history = Watched::default();
         (0..=900).step_by(5).for_each(|second| history.observe(age, 5000, At(1000 * second)));
-        let saved = history.to_saved(At(900_000)).unwrap();
+        let saved = history.floor.to_saved(&history.history, At(900_000)).unwrap();
         let after_restart_of = |seconds: i64| {
-            let mut history = BacklogHistory::from_saved(&saved, At(-1000 * seconds));
+            let mut history = Watched::default();
+            history.floor = Floor::from_saved(&saved, &mut history.history, At(-1000 * seconds));
             history.observe(age, 5000, At(0));
             history.judge(age, true, true, At(0))
         };
@@ -273,7 +278,7 @@ mod tests {
 
     #[test]
     fn a_burst_that_drains_is_better_although_nothing_waited_ten_minutes_ago() {
-        let mut history = BacklogHistory::default();
+        let mut history = Watched::default();
         for second in (0..2400_u64).step_by(2) {
             let age = second.saturating_sub(1200);
             let records = if age == 0 { 0 } else { 200_000 - 100 * age };
@@ -301,7 +306,7 @@ mod tests {
 
     #[test]
     fn a_lower_bound_is_not_compared() {
-        let mut history = BacklogHistory::default();
+        let mut history = Watched::default();
         for second in 0..1800 {
             let bound = TimeLag::MoreThan(Duration::from_secs(second));
             let now = At(1000 * second as i64);

@@ -1,12 +1,12 @@
 //! The late records that a consumer can and should read. An open page makes exactly these critical.
 
-use super::AssessmentContext;
 use super::excuse::{
     LatenessExcuse, excuse_if_abandoned_or_dormant, excuses_without_forecast, is_blocked_by_open_transaction,
 };
-use super::floor::{BacklogHistory, FLOOR_AGE, FloorFinding};
+use super::floor::{FLOOR_AGE, FloorFinding};
 use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
+use super::{AssessmentContext, AssessmentMemory};
 use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryEvent, RecoveryPoll};
 use crate::diagnosis::evidence::{
     AgeTrend, CatchUpForecast, ObservedGroup, PartitionLag, PartitionView, TimeLag, is_retry_topic,
@@ -88,15 +88,15 @@ impl LateRecords {
     }
 
     /// Moves the group's recovery on by this poll. Returns why the page keeps the late records critical, if
-    /// it does. `incidents` must not have seen the poll yet.
+    /// it does. The incidents must not have seen the poll yet.
     pub(super) fn update_recovery(
         &self,
         group: &ObservedGroup,
         backlog: GroupBacklog,
-        (incidents, history): (&mut Incidents, &mut BacklogHistory),
+        memory: &mut AssessmentMemory<'_>,
         conditions: &AssessmentContext<'_>,
     ) -> Option<PageReason> {
-        let now = conditions.now;
+        let (now, incidents, history) = (conditions.now, &mut *memory.incidents, &mut *memory.backlog_history);
         let late = || self.partitions.iter().map(|index| &group.partitions[*index]);
         let is_late = !self.partitions.is_empty();
         let has_own_limit = late().any(|partition| partition.time_lag_limit.is_group_specific());
@@ -121,13 +121,13 @@ impl LateRecords {
                 drains_in_time: late().all(drains_in_time),
             }));
             if !conditions.is_backfilled_moment {
-                history.observe(self.age, self.records, now);
+                memory.floor.observe(history, self.age, self.records, now);
                 let oldest = late().map(|partition| partition.time_lag).max_by_key(|age| age.at_least());
                 // Under its own limit, a group that gets no better is critical anyway, and one that drains in time is not.
                 // A retry topic never gets better, so its age must not page for a brief delay in another topic.
                 let is_old = |age: TimeLag| age.at_least() >= oldest.and_then(TimeLag::at_least).min(Some(FLOOR_AGE));
                 let must_improve = !has_own_limit && self.due_age.is_some_and(is_old);
-                floor = oldest.and_then(|age| history.judge(age, must_improve, was_page_open, now));
+                floor = oldest.and_then(|age| memory.floor.judge(history, age, must_improve, was_page_open, now));
             }
         }
         match floor {

@@ -52,6 +52,7 @@ mod verdict_since;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::diagnosis::evidence::history::BacklogHistory;
 use crate::diagnosis::evidence::learned::saved::{LastProducedRecord, SavedIncident};
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::limits::rule_book::RuleBook;
@@ -66,7 +67,7 @@ use drain_times::MemberAssessments;
 use drain_times::is_overloaded;
 use excuse::{ExcuseContext, ExcuseWithDeadline, Excuses, excuse_if_abandoned_or_dormant};
 pub(crate) use excuse::{GrantedExcuse, LatenessExcuse};
-pub(crate) use floor::{BacklogHistory, FloorFinding};
+pub(crate) use floor::{Floor, FloorFinding};
 pub(crate) use judged::JudgedRow;
 use judged::{JudgedGroup, RaisedVerdicts};
 use late_records::LateRecords;
@@ -100,7 +101,9 @@ pub(crate) struct AssessmentContext<'a> {
 pub(crate) struct AssessmentMemory<'a> {
     pub incidents: &'a mut Incidents,
     pub verdict_since: &'a mut VerdictSince,
+    /// Only the floor writes here, to note its peaks.
     pub backlog_history: &'a mut BacklogHistory,
+    pub floor: &'a mut Floor,
     pub vanished_backlogs: &'a mut VanishedBacklogs,
     pub ledger: &'a Ledger,
     pub hidden_topics: &'a [HiddenTopic],
@@ -178,8 +181,7 @@ fn assess_poll(
     // A partition's earlier trouble stays until something shows a recovery, and so does the group's page.
     let is_critical_by_rules = group.rows().any(|row| row.judgement.severity == Severity::Critical);
     let late = LateRecords::of(&group, evidence.was_seen_on_time, memory.incidents.recovery.has_paged(), now);
-    let remembered = (&mut *memory.incidents, &mut *memory.backlog_history);
-    let page_reason = late.update_recovery(&group, evidence.backlog, remembered, conditions);
+    let page_reason = late.update_recovery(&group, evidence.backlog, memory, conditions);
     carry_over_unresolved_problems(&mut group, page_reason.map(|_| &late), memory, now);
 
     // Then the members, and the group.

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use super::lag_rise::LagAndRateHistory;
-use super::what_changed::ClusterTroubles;
+use super::what_changed::{ClusterTroubles, Outage};
 use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::evidence::history::BacklogHistory;
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{CauseKind, Change, MemberReplacementCause, RebalanceSummary};
@@ -24,7 +24,7 @@ pub(crate) struct GroupHistory<'a> {
     pub incidents: &'a [Incident],
     pub rebalances: &'a RebalanceSummary,
     pub cluster_troubles: &'a ClusterTroubles,
-    pub rate_history: &'a LagAndRateHistory,
+    pub backlog_history: &'a BacklogHistory,
     pub member_count: usize,
     /// The records per second that the group's current members read. `None` until each busy member has committed.
     pub consume_rate: Option<f64>,
@@ -41,6 +41,10 @@ impl GroupHistory<'_> {
         let Some(first) = self.incidents.first() else { return Vec::new() };
         let mut changes = self
             .unmeasured_changes_since(self.monitoring_started_at.at(first.began).minus(MAX_CHANGE_TO_INCIDENT_DELAY));
+        if changes.is_empty() {
+            return changes;
+        }
+        let flow = self.backlog_history.flow(Outage::spans(&self.cluster_troubles.outages, self.monitoring_started_at));
         let spans: Vec<(At, At)> = changes
             .iter()
             .map(|change| {
@@ -71,14 +75,12 @@ impl GroupHistory<'_> {
             let from = busy_since
                 .max(earlier)
                 .map_or(began.minus(MAX_WINDOW_BEFORE_CHANGE), |from| from.max(began.minus(MAX_WINDOW_BEFORE_CHANGE)));
-            change.before = self.rate_history.mean_consume_rate(from, *began);
+            change.before = flow.mean_consume_rate(from, *began);
             let recovered = incident.and_then(|incident| incident.ended);
             change.after = match [spans.get(index + 1).map(|next| next.0), recovered].into_iter().flatten().min() {
                 // A fix that works may end the incident within a minute, and must not stay unmeasured for that.
-                Some(until) if Some(until) == recovered => {
-                    self.rate_history.mean_consume_rate_over(COMMIT_GRACE, *ended, until)
-                }
-                Some(until) => self.rate_history.mean_consume_rate(*ended, until),
+                Some(until) if Some(until) == recovered => flow.mean_consume_rate_over(COMMIT_GRACE, *ended, until),
+                Some(until) => flow.mean_consume_rate(*ended, until),
                 None if self.now.since(*ended) >= COMPLETE => self.consume_rate,
                 None => None,
             };
@@ -149,7 +151,7 @@ impl GroupHistory<'_> {
 
 /// Returns the scale-outs, deployments and assignor changes around the group's incidents, oldest first.
 pub(crate) fn membership_changes_of_group(
-    flow: &LagAndRateHistory,
+    backlog_history: &BacklogHistory,
     group: &AssessedGroup,
     cluster: &ClusterTroubles,
     started: Wall,
@@ -169,7 +171,7 @@ pub(crate) fn membership_changes_of_group(
         incidents: group.incidents(),
         rebalances: &group.rebalances,
         cluster_troubles: cluster,
-        rate_history: flow,
+        backlog_history,
         member_count: group.membership.member_count,
         consume_rate: throughput,
         time_lag_threshold: group.thresholds.time_lag,

@@ -8,16 +8,17 @@ use std::time::Duration;
 
 use super::attempts::{AddedPartitions, PartitionCounts};
 use super::input_past::InputPast;
-use super::lag_rise::{self, LagAndRateHistory, LagRise};
+use super::lag_rise::{self, LagRise};
 use super::lazy::AdviceCache;
 use super::shared_cause::SharedCause;
 use super::shared_cause::search::SharedCauseTracker;
 use super::what_changed::{self, BrokerHistory, CoordinatorHistory, IncidentTimeline, TimelineInput};
 use super::{AdviceContext, Disturbance, changes, deadline};
 use crate::diagnosis::assessment::AssessedGroup;
+use crate::diagnosis::evidence::history::BacklogHistory;
 use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogHistories;
-use crate::diagnosis::evidence::{LossDeadline, ObservedGroup, Retention, Tracker, runs_on_schedule};
+use crate::diagnosis::evidence::{LossDeadline, Retention, Tracker, runs_on_schedule};
 use crate::diagnosis::forecast::partition_limits::may_have_backlog;
 use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, HeldPlan, MissedForecast, PlannedGroup};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -38,6 +39,7 @@ pub(crate) struct CauseContext<'a> {
     pub metadata: &'a Snapshot,
     pub logs: &'a LogHistories,
     pub tracker: &'a Tracker,
+    pub backlog_history: &'a BacklogHistory,
     /// The rates and backlogs that the group's plans are made from.
     pub held_plan: Option<&'a Arc<HeldPlan>>,
     pub settings: AdviceSettings<'a>,
@@ -51,14 +53,11 @@ pub(crate) struct AdviceSettings<'a> {
     pub shows_advice: bool,
     pub has_group_time_lag_threshold: bool,
     pub command_config: Option<&'a CommandConfig>,
-    /// How long the history of the lag is kept.
-    pub history_retention: Duration,
 }
 
 /// What this stage remembers about one group between polls.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct CauseMemory {
-    pub lag_history: LagAndRateHistory,
     pub input_past: Option<Arc<InputPast>>,
     /// Whether a search by time has added to the history of the group's logs since `input_past` was computed.
     pub has_new_log_history: bool,
@@ -135,7 +134,6 @@ pub(crate) fn prepare(
 ) -> ExplainedGroup {
     let CauseContext { started, now, .. } = context;
     let group = &planned.assessed;
-    memory.record_lag(group, context.tracker, context.settings.history_retention);
     let RecentHistory { input_past, lag_rise, changes, missed_forecast } =
         memory.recent_history(group, &shared_causes.broker_history, context).unwrap_or_default();
     let shared_cause = shared_causes.record_group_symptoms(group, lag_rise.as_ref(), now, started);
@@ -186,12 +184,6 @@ struct RecentHistory {
 }
 
 impl CauseMemory {
-    /// Adds a poll to the history of the lag. A moment before lagtop started takes only this step of the stage.
-    pub(crate) fn record_lag(&mut self, group: &ObservedGroup, tracker: &Tracker, keep: Duration) {
-        let unread = tracker.ledger.running_total().lost_or_possibly_skipped();
-        lag_rise::record_lag_sample(&mut self.lag_history, &group.partitions, unread, keep);
-    }
-
     /// `None` before the wall clock is known.
     fn recent_history(
         &mut self,
@@ -209,8 +201,9 @@ impl CauseMemory {
         let input_past = self.input_past.clone();
         let outages = &brokers.troubles.outages;
         let lag_rise =
-            lag_rise::explain_group_lag_rise(&mut self.lag_history, group, input_past.as_deref(), outages, started);
-        let changes = changes::membership_changes_of_group(&self.lag_history, group, &brokers.troubles, started, now);
+            lag_rise::explain_group_lag_rise(context.backlog_history, group, input_past.as_deref(), outages, started);
+        let changes =
+            changes::membership_changes_of_group(context.backlog_history, group, &brokers.troubles, started, now);
         let poll =
             GroupAfterPoll { group, basis: group.basis.as_ref(), held_plan: context.held_plan, changes: &changes };
         let missed_forecast = self.check_last_change_against_forecast(poll, started.at(now));

@@ -8,6 +8,7 @@
 //! | `layout` | which partitions a group has, and who owns and leads them |
 //! | `sums` | the lag, the time lag and the rates of several partitions together |
 //! | `logs` | the log start and end offsets over time, shared by all groups |
+//! | `history` | a group's lag, age and log ends over time |
 //! | `progress` | a consumer's throughput, capacity and trend, measured from commit to commit |
 //! | `learned` | the waits and commit pauses that are usual for a group, and their stored form |
 //! | `ledger` | the ranges of offsets that a group has passed without reading them |
@@ -16,7 +17,7 @@
 //! | `lag` | the state and the lag in records of a partition, and totals |
 //! | `time_lag` | the lag in time |
 //! | `rate` | records per second, with the window of the measurement |
-//! | `trend` | the direction of a lag, and its sparkline |
+//! | `trend` | the direction of a lag |
 //! | `drain_time` | the one function that computes drain times |
 //! | `retention`, `loss_deadline` | what a topic keeps, and the one function that says when unread records are deleted |
 //! | `recovery` | whether a group is clear, in trouble, recovering or has failed to, and whether it has paged |
@@ -35,6 +36,7 @@
 mod drain;
 pub(crate) mod drain_time;
 pub(crate) mod freshness;
+pub(crate) mod history;
 pub(crate) mod lag;
 pub(crate) mod layout;
 pub(crate) mod learned;

@@ -45,9 +45,10 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use crate::diagnosis::cause::lag_rise::ProduceConsumeRates;
 use crate::diagnosis::cause::shared_cause::search::SharedCauseTracker;
+use crate::diagnosis::cause::what_changed::Outage;
 use crate::diagnosis::evidence::freshness::freshness_limit_after;
+use crate::diagnosis::evidence::history::ProduceConsumeRates;
 use crate::diagnosis::evidence::limits::rule_book::{GroupRule, RuleBook};
 use crate::diagnosis::evidence::logs;
 use crate::diagnosis::pipeline::adapters::PollTimes;
@@ -158,12 +159,16 @@ impl Monitor {
 
     /// The known history of a group's total lag in records, oldest first. Older samples are further apart.
     pub(crate) fn lags(&self, group: &Name) -> impl Iterator<Item = (At, i64)> + '_ {
-        self.group_memories.get(group).into_iter().flat_map(|memory| memory.lag_curve.samples.iter())
+        self.group_memories.get(group).into_iter().flat_map(|memory| memory.backlog_history.lags())
     }
 
     /// The produce and consume rates of a group over time, oldest first.
     pub(crate) fn produce_and_consume_rate_history(&self, group: &Name) -> Vec<(At, ProduceConsumeRates)> {
-        self.group_memories.get(group).map_or_default(|memory| memory.cause.lag_history.mean_rates_over_time())
+        let outages =
+            Outage::spans(&self.shared_causes.broker_history.troubles.outages, self.view.started.unwrap_or_default());
+        self.group_memories
+            .get(group)
+            .map_or_default(|memory| memory.backlog_history.flow(outages).mean_rates_over_time())
     }
 
     /// Applies one frame, and updates the view.

@@ -12,7 +12,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::Monitor;
-use crate::diagnosis::assessment::BacklogHistory;
+use crate::diagnosis::assessment::Floor;
 use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedPartition};
 use crate::diagnosis::evidence::ledger::saved::SavedTopic;
@@ -219,7 +219,7 @@ impl Monitor {
                 memory.incidents = incidents;
             }
             if let Some(history) = &saved.recent_backlog {
-                memory.backlog_history = BacklogHistory::from_saved(history, started.when(saved.seen));
+                memory.floor = Floor::from_saved(history, &mut memory.backlog_history, started.when(saved.seen));
             }
             memory.last_produce_activity = saved.last_input;
             memory.vanished_backlogs.list.clone_from(&saved.vanished_backlogs);
@@ -346,7 +346,7 @@ impl Monitor {
         saved.lost_listeners =
             memory.topics_without_consumer.iter().take(MAX_SAVED_PARTITIONS_PER_GROUP).cloned().collect();
         (saved.incident, saved.partitions) = (incidents.open_incident_to_save(started), partitions);
-        saved.recent_backlog = saved.incident.and_then(|_| memory.backlog_history.to_saved(seen));
+        saved.recent_backlog = saved.incident.and_then(|_| memory.floor.to_saved(&memory.backlog_history, seen));
         Some(saved.with_ledger(tracker.saved_ledger(&self.logs, started)))
     }
 }

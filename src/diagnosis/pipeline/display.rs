@@ -6,16 +6,9 @@ use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
 use crate::diagnosis::cause::ExplainedGroup;
+use crate::diagnosis::evidence::history::LagChart;
 use crate::diagnosis::view::GroupView;
-use crate::diagnosis::view::lag_curve::LagChart;
-use crate::model::{At, Evidence};
-
-/// Adds the total lag of a view that was updated without a new verdict to its curve.
-pub(super) fn extend_lag_curve(view: &mut GroupView, read_at: At, memory: &mut GroupMemory, keep: Duration) {
-    memory.lag_curve.record_lag_without_gap_check(read_at, view.totals.behind(), keep);
-    let trend = memory.lag_curve.to_chart();
-    (view.trend, view.trend_span, view.trend_gaps) = (trend.total_lags, trend.span, trend.missing_data_bitmask);
-}
+use crate::model::Evidence;
 
 /// `likely_time_lag` is that of the group's evidence.
 pub(super) fn view_of(
@@ -28,7 +21,7 @@ pub(super) fn view_of(
     let description = &facts.members_and_assignments.outline;
     // Nothing shows the curves of the past.
     let LagChart { total_lags, missing_data_bitmask, span } =
-        if context.backfill_step_commits.is_some() { LagChart::default() } else { memory.lag_curve.to_chart() };
+        if context.backfill_step_commits.is_some() { LagChart::default() } else { memory.backlog_history.chart() };
     let least_time_lag = group.time_lag.at_least().unwrap_or_default();
     GroupView {
         evidence: description.evidence,

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use super::events::EventReporter;
 use super::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
-use crate::diagnosis::assessment::{AssessmentMemory, BacklogHistory, VanishedBacklogs, VerdictSince};
+use crate::diagnosis::assessment::{AssessmentMemory, Floor, VanishedBacklogs, VerdictSince};
 use crate::diagnosis::cause::CauseMemory;
+use crate::diagnosis::evidence::history::BacklogHistory;
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
 use crate::diagnosis::evidence::{HiddenTopic, Tracker};
 use crate::diagnosis::forecast::ConsumerObservations;
@@ -14,13 +15,11 @@ use crate::diagnosis::plan::HeldPlan;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::PAGES_AFTER;
 use crate::diagnosis::verdict::incident::Incidents;
-use crate::diagnosis::view::lag_curve::LagCurve;
 use crate::model::{At, Name, Wall};
 
 /// What the monitor remembers about one group between snapshots.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct GroupMemory {
-    pub lag_curve: LagCurve,
     /// The time of the newest group description that was checked for rebalances.
     pub rebalances_checked_at: Option<At>,
     /// When lagtop first polled the group live. Replays of the group's past commits do not count.
@@ -29,6 +28,7 @@ pub(crate) struct GroupMemory {
     pub evidence_tracker: Tracker,
     pub incidents: Incidents,
     pub backlog_history: BacklogHistory,
+    pub floor: Floor,
     pub vanished_backlogs: VanishedBacklogs,
     pub hidden_topics: Vec<HiddenTopic>,
     pub last_produce_activity: Option<LastProducedRecord>,
@@ -63,6 +63,7 @@ impl GroupMemory {
             incidents: &mut self.incidents,
             verdict_since: &mut self.verdict_since,
             backlog_history: &mut self.backlog_history,
+            floor: &mut self.floor,
             vanished_backlogs: &mut self.vanished_backlogs,
             ledger: &self.evidence_tracker.ledger,
             hidden_topics: &self.hidden_topics,

@@ -10,6 +10,7 @@ use super::memory::GroupMemory;
 use super::partitions::PolledPartitions;
 use super::{adapters, first_look, hidden};
 use crate::assign::client::is_cooperative;
+use crate::diagnosis::evidence::history::HistoryPoll;
 use crate::diagnosis::evidence::{
     GroupEvidence, Hidden, ObservedGroup, PartitionPoll, PartitionView, RebalanceDuration, StartPosition, TimeLag,
     runs_on_schedule, sums,
@@ -50,7 +51,10 @@ pub(super) fn gather_evidence(
     } else {
         memory.evidence_tracker.longest_normal_poll_gap(context.max_data_age)
     };
-    memory.lag_curve.record_total_lag(totals.behind(), &partitions, longest_poll_gap, preferences.keep);
+    let skipped = memory.evidence_tracker.ledger.running_total().lost_or_possibly_skipped();
+    if let Some(poll) = HistoryPoll::of(&partitions, totals.behind(), skipped) {
+        memory.backlog_history.record(&poll, longest_poll_gap, preferences.keep);
+    }
     let mut problems = problems_of_group(id, &partitions, cluster_state);
     problems.extend(facts.unlisted_since.map(|since| hidden::unlisted_group_problem(id, since)));
     // lagtop saw the commits of a backlog that has vanished, and nothing was denied since.

@@ -13,7 +13,7 @@ use std::time::Duration;
 use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
-use super::{display, pairing};
+use super::pairing;
 use crate::diagnosis::assessment::{JudgedRow, UnreadRecords};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView, Rate, Tracker, recent_produce_rate};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -201,7 +201,11 @@ pub(super) fn try_update_inactive_group(
         return false;
     }
     let gained = rest.advance_end_offsets(&topics, &mut memory.evidence_tracker);
-    memory.backlog_history.observe_standstill(gained.try_into().unwrap_or(u64::MAX), now);
+    let new_records = gained.try_into().unwrap_or(u64::MAX);
+    if let Some(read_at) = topics.iter().map(|logs| logs.read_at).max() {
+        memory.backlog_history.record_standstill(read_at, new_records, preferences.keep);
+    }
+    memory.floor.observe_standstill(&mut memory.backlog_history, new_records, now);
     let update =
         PartitionRowsUpdate { topics, time_since_rows_built: now.since(std::mem::replace(&mut rest.updated_at, now)) };
     let view = Arc::make_mut(view);
@@ -223,9 +227,8 @@ pub(super) fn try_update_inactive_group(
     }
     view.last_commit_age += update.time_since_rows_built;
     view.rates.written = view.rates.written.and(Rate::sum(update.topics.iter().map(|logs| logs.total_produce_rate)));
-    if let Some(read_at) = update.topics.iter().map(|logs| logs.read_at).max() {
-        display::extend_lag_curve(view, read_at, memory, preferences.keep);
-    }
+    let chart = memory.backlog_history.chart();
+    (view.trend, view.trend_span, view.trend_gaps) = (chart.total_lags, chart.span, chart.missing_data_bitmask);
     view.update_packed_partitions(update);
     true
 }

@@ -6,7 +6,6 @@
 //! | `group` | [`GroupView`]: one group, with what all stages find about it |
 //! | `what_if` | a group with another plan |
 //! | `shared_causes` | the faults that affect several groups |
-//! | `lag_curve` | the total lag of a group over time |
 //! | `standing` | how many groups have each verdict |
 //! | `breakdown` | totals of all groups by topic, host, broker or owner |
 //! | `metadata` | topic hashes, metadata changes, and their consequences for groups |
@@ -22,7 +21,6 @@
 
 mod breakdown;
 mod group;
-pub(crate) mod lag_curve;
 pub(crate) mod metadata;
 pub(crate) mod packed;
 mod replicas;

@@ -175,7 +175,10 @@ fn plan_properties_have_their_keys() {
 
 #[test]
 fn a_snapshot_and_its_events_have_every_json_path() {
-    assert_has_paths_of("96762d89.snapshot.json", &[snapshot("96762d89.lagtop", "-0s")]);
+    // That release took a constant lag for a gap in its history. The second recording has a real one.
+    let night = path("../recordings/many-groups/night.lagtop");
+    let after_outage = run(&mut lagtop(&["snapshot", &night, "--at", "05:23:50Z", "--format", "json"])).json();
+    assert_has_paths_of("96762d89.snapshot.json", &[snapshot("96762d89.lagtop", "-0s"), after_outage]);
     let events = run(&mut lagtop(&["events", &path("96762d89.lagtop"), "--format", "json"])).out;
     assert_has_paths_of("96762d89.events.jsonl", &json_values(&events));
 }

@@ -7,15 +7,14 @@ mod tests;
 use std::time::Duration;
 
 use super::what_changed::{MAX_GROUP_RECOVERY_AFTER_OUTAGE, Outage};
+use crate::diagnosis::evidence::history::{Flow, ProduceConsumeRates};
 use crate::diagnosis::rebalances::{GroupEventKind, MemberIdentity, RebalanceSummary};
 use crate::model::calendar::Zone;
 use crate::model::figures::{capital, count, duration, rate};
 use crate::model::input_rise::InputRise;
 use crate::model::{At, Name, Wall};
-pub(crate) use of_group::{explain_group_lag_rise, record_lag_sample};
+pub(crate) use of_group::explain_group_lag_rise;
 
-/// The most samples that lagtop keeps for one group. Each takes 32 bytes.
-const MAX_SAMPLES: usize = 128;
 /// The least history that lagtop needs before a rise of the lag to compute the usual produce and consume rates.
 const MIN_HISTORY_FOR_BASELINE_RATES: Duration = Duration::from_secs(15);
 /// How much history before a rise of the lag is averaged to get the usual produce and consume rates, if there is that
@@ -102,154 +101,7 @@ pub(crate) enum RiseCause {
     Deficit,
 }
 
-/// The produce rate of a group's partitions and the group's consume rate, in records per second.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct ProduceConsumeRates {
-    pub produce_rate: f64,
-    pub consume_rate: f64,
-}
-
-#[derive(Debug, Clone, Copy)]
-struct LagSample {
-    at: At,
-    /// The sum of the log end offsets of the group's partitions.
-    end_offset_sum: f64,
-    lag: f64,
-    /// The total number of records that the group's commits have jumped over so far.
-    skipped_records: f64,
-}
-
-impl LagSample {
-    fn seconds_until(self, later: Self) -> f64 {
-        later.at.since(self.at).as_secs_f64().max(0.001)
-    }
-
-    fn rates_until(self, later: Self) -> ProduceConsumeRates {
-        let (written, seconds) = (later.end_offset_sum - self.end_offset_sum, self.seconds_until(later));
-        ProduceConsumeRates {
-            produce_rate: written / seconds,
-            consume_rate: (written - (later.lag - self.lag) - (later.skipped_records - self.skipped_records)) / seconds,
-        }
-    }
-}
-
-/// Samples of a group's log end offsets and lag over time. When the history is full, the least informative sample is
-/// dropped, so that even an old burst of records keeps its exact time.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct LagAndRateHistory {
-    samples: Vec<LagSample>,
-    partition_count: usize,
-    /// The sum of the group's committed offsets at the last poll, to detect new commits.
-    committed_offset_sum: i64,
-    /// When one of the group's committed offsets last moved back.
-    pub rewound_at: Option<At>,
-}
-
-impl LagAndRateHistory {
-    /// Stores the sum of the committed offsets, and returns whether it has changed since the last call.
-    pub(crate) fn store_commits_and_detect_change(&mut self, commits: impl Iterator<Item = i64>) -> bool {
-        let sum = commits.fold(0, i64::wrapping_add);
-        std::mem::replace(&mut self.committed_offset_sum, sum) != sum
-    }
-
-    /// Adds a sample for the time `at`, from the (log end offset, lag) of each partition. `skipped` is the total number
-    /// of records that commits have jumped over. Drops the samples that are at least as new, and those older than the
-    /// retention time `keep`.
-    pub(crate) fn record_sample(
-        &mut self,
-        at: At,
-        partitions: impl Iterator<Item = (i64, u64)>,
-        skipped: u64,
-        keep: Duration,
-    ) {
-        let (mut sample, mut known) =
-            (LagSample { at, end_offset_sum: 0.0, lag: 0.0, skipped_records: skipped as f64 }, 0);
-        for (end, lag) in partitions {
-            sample.end_offset_sum += end as f64;
-            sample.lag += lag as f64;
-            known += 1;
-        }
-        // A replay of the past counts from zero.
-        let recounted = self
-            .samples
-            .iter()
-            .rfind(|old| old.at < at)
-            .is_some_and(|old| old.skipped_records > sample.skipped_records);
-        // Partitions drop out while their broker is away.
-        if known < self.partition_count
-            && self.samples.last().is_some_and(|last| last.at <= at && at.since(last.at) < BASELINE_RATE_WINDOW)
-        {
-            return;
-        }
-        while self.samples.pop_if(|old| old.at >= at).is_some() {}
-        self.samples.drain(..self.samples.iter().take_while(|old| at.since(old.at) > keep).count());
-        if recounted
-            || known != self.partition_count
-            || self.samples.last().is_some_and(|last| last.end_offset_sum > sample.end_offset_sum)
-        {
-            self.samples.clear();
-        }
-        self.partition_count = known;
-        if self.samples.len() == MAX_SAMPLES {
-            self.drop_least_informative_sample();
-        }
-        self.samples.push(sample);
-    }
-
-    /// Drops the samples in the given time range, but never the newest sample. This averages the rates over an outage,
-    /// so that the records which producers buffered and then sent at once do not look like a burst.
-    pub(crate) fn drop_samples_between(&mut self, from: At, until: At) {
-        let first = self.samples.partition_point(|sample| sample.at <= from);
-        let newest = self.samples.len().saturating_sub(1);
-        let end = self.samples.partition_point(|sample| sample.at < until).min(newest);
-        if first < end {
-            self.samples.drain(first..end);
-        }
-    }
-
-    /// Returns the mean produce and consume rates over successive spans of at least a minute, which smooths the jumps
-    /// at commits. Each span gives two points: one at its start and one at its end.
-    pub(crate) fn mean_rates_over_time(&self) -> Vec<(At, ProduceConsumeRates)> {
-        let mut ends = self.samples.clone();
-        ends.dedup_by(|next, kept| next.at.since(kept.at) < Duration::from_secs(60));
-        ends.windows(2).flat_map(|span| [span[0].at, span[1].at].map(|at| (at, span[0].rates_until(span[1])))).collect()
-    }
-
-    /// The mean records per second that the group read in the whole commit intervals between `from` and `until`. `None` if
-    /// the history covers less than a minute of that time, or has no whole interval.
-    pub(crate) fn mean_consume_rate(&self, from: At, until: At) -> Option<f64> {
-        self.mean_consume_rate_over(crate::diagnosis::tuning::COMPLETE, from, until)
-    }
-
-    /// The same if the history covers at least the time `least`.
-    pub(crate) fn mean_consume_rate_over(&self, least: Duration, from: At, until: At) -> Option<f64> {
-        let read = |at: At| {
-            let later = self.samples.partition_point(|sample| sample.at <= at);
-            let sample = *self.samples.get(later.checked_sub(1)?)?;
-            let since = self.samples.get(later).map_or(0.0, |next| sample.rates_until(*next).consume_rate);
-            Some(
-                sample.end_offset_sum - sample.lag - sample.skipped_records + since * at.since(sample.at).as_secs_f64(),
-            )
-        };
-        let (from, until) = (from.max(self.samples.first()?.at), until.min(self.samples.last()?.at));
-        if until.since(from) < least {
-            return None;
-        }
-        let (from, until) = self.whole_commit_intervals(from, until)?;
-        Some((read(until)? - read(from)?) / until.since(from).as_secs_f64()).filter(|rate| *rate >= 0.0)
-    }
-
-    /// Narrows a time to run from commit to commit. The wait for the first commit may be the end of an earlier fault, and
-    /// the work since the last one is not committed yet. A silence of more than two intervals at the end is a stop, and
-    /// stays.
-    fn whole_commit_intervals(&self, from: At, until: At) -> Option<(At, At)> {
-        let advances = self.samples.windows(2).filter(|pair| pair[0].rates_until(pair[1]).consume_rate > 0.0);
-        let commits: Vec<At> = advances.map(|pair| pair[1].at).filter(|at| from < *at && *at <= until).collect();
-        let Some((first, last)) = commits.first().zip(commits.last()) else { return Some((from, until)) };
-        let longest_interval = commits.windows(2).map(|pair| pair[1].since(pair[0])).max()?;
-        Some((*first, if until.since(*last) > 2 * longest_interval { until } else { *last }))
-    }
-
+impl Flow {
     /// Whether the history begins with more unread records than arrive within `limit`, and too shortly before `at` for
     /// usual rates. A few large batches in that time would pass for a throughput that the group has never had.
     fn begins_with_backlog_shortly_before(&self, at: At, limit: Duration) -> bool {
@@ -261,21 +113,6 @@ impl LagAndRateHistory {
 
     fn has_lag_doubled(&self) -> bool {
         self.samples.first().zip(self.samples.last()).is_some_and(|(first, last)| last.lag > 2.0 * first.lag)
-    }
-
-    /// Drops the sample that its neighbours predict best (Visvalingam's algorithm).
-    fn drop_least_informative_sample(&mut self) {
-        let area = |three: &[LagSample]| {
-            let (first, second) = (three[0].rates_until(three[1]), three[1].rates_until(three[2]));
-            // The constant spreads the samples of a straight line evenly.
-            let bend = (first.produce_rate - second.produce_rate).abs()
-                + (first.consume_rate - second.consume_rate).abs()
-                + 0.001;
-            bend * three[0].seconds_until(three[1]) * three[1].seconds_until(three[2])
-        };
-        if let Some((index, _)) = self.samples.windows(3).map(area).enumerate().min_by(|a, b| a.1.total_cmp(&b.1)) {
-            self.samples.remove(index + 1);
-        }
     }
 
     /// Explains the increase that led to the current lag. `started` is the wall-clock time at which monitoring began,

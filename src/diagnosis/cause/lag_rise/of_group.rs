@@ -1,59 +1,26 @@
-//! Feeds a group's [`LagAndRateHistory`] from its partitions, and explains the rise of the group's lag.
+//! Explains the rise of a group's lag, if it has a backlog.
 
-use std::time::Duration;
-
-use super::{LagAndRateHistory, LagRise, Onset, RiseCause};
+use super::{LagRise, Onset, RiseCause};
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::cause::input_past::InputPast;
 use crate::diagnosis::cause::what_changed::Outage;
-use crate::diagnosis::evidence::{Drain, PartitionLag, PartitionView};
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::evidence::history::BacklogHistory;
 use crate::diagnosis::forecast::short_name_among;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::MAX_CHANGE_TO_INCIDENT_DELAY;
 use crate::model::Wall;
 use crate::model::input_rise::InputRise;
 
-/// Adds one poll's offsets to the history. `skipped` is the total number of records that commits have jumped over, and
-/// `keep` is how long samples are kept. A consumer that commits rarely is sampled only when it commits, because its
-/// consume rate would seem to be 0 in between.
-pub(crate) fn record_lag_sample(
-    history: &mut LagAndRateHistory,
-    partitions: &[PartitionView],
-    skipped: u64,
-    keep: Duration,
-) {
-    let rewinds = partitions.iter().filter_map(|partition| Some(partition.signs.rewound?.at));
-    history.rewound_at = rewinds.chain(history.rewound_at).max();
-    let awaits_commit = |partition: &PartitionView| partition.rates.awaits_commit;
-    let has_new_commits =
-        history.store_commits_and_detect_change(partitions.iter().filter_map(|partition| partition.commit));
-    let is_late = |partition: &PartitionView| partition.lag.records() > Some(0) && !awaits_commit(partition);
-    if !has_new_commits && partitions.iter().any(awaits_commit) && !partitions.iter().any(is_late) {
-        return;
-    }
-    if let Some(at) = partitions.iter().filter_map(|partition| partition.end_at).max() {
-        // Records that retention deleted were not read, so they still count as lag.
-        let unread = |partition: &PartitionView| match partition.lag {
-            PartitionLag::Expired { lost, readable } => Some(lost.saturating_add(readable)),
-            _ => partition.lag_excluding_commit_delay(),
-        };
-        let known = partitions.iter().filter_map(|partition| partition.end.zip(unread(partition)));
-        history.record_sample(at, known, skipped, keep);
-    }
-}
-
 /// Explains why the group's lag rose. `None` without a backlog: records in flight between two commits need no
 /// explanation.
 pub(crate) fn explain_group_lag_rise(
-    history: &mut LagAndRateHistory,
+    history: &BacklogHistory,
     group: &AssessedGroup,
     input_past: Option<&InputPast>,
     outages: &[Outage],
     started: Wall,
 ) -> Option<LagRise> {
-    for outage in outages {
-        history.drop_samples_between(started.when(outage.began), started.when(outage.producers_caught_up_at()));
-    }
     let judgement = &group.judgement;
     let has_backlog = match judgement.verdict {
         Verdict::Lagging | Verdict::CatchingUp | Verdict::Stalled | Verdict::Stopped => true,
@@ -65,6 +32,7 @@ pub(crate) fn explain_group_lag_rise(
     if !has_backlog {
         return None;
     }
+    let history = history.flow(Outage::spans(outages, started));
     let rise =
         history.explain_lag_rise(started, &group.rebalances, outages, &|who| short_name_among(&group.members, who))?;
     if rise.began < started {

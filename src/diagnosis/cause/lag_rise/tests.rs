@@ -1,11 +1,25 @@
 use std::sync::Arc;
 
 use super::*;
+use crate::diagnosis::evidence::history::{BacklogHistory, HistoryPoll};
 use crate::diagnosis::rebalances::GroupEvent;
 
+fn record(history: &mut BacklogHistory, second: i64, end: i64, lag: i64) {
+    let (at, end_offset_sum, flow_lag) = (At(1000 * second), end as f64, lag as f64);
+    history.record(
+        &HistoryPoll { at, lag, end_offset_sum, flow_lag, ..HistoryPoll::default() },
+        Duration::MAX,
+        Duration::MAX,
+    );
+}
+
+fn watch(rates: impl Fn(i64) -> (i64, i64)) -> Flow {
+    history_of(rates).flow([].into_iter())
+}
+
 /// Polls every 2 s for 20 minutes. `rates` gives input and capacity at each second; commits come every 5 s.
-fn watch(rates: impl Fn(i64) -> (i64, i64)) -> LagAndRateHistory {
-    let (mut history, mut end, mut position, mut commit) = (LagAndRateHistory::default(), 0, 0, 0);
+fn history_of(rates: impl Fn(i64) -> (i64, i64)) -> BacklogHistory {
+    let (mut history, mut end, mut position, mut commit) = (BacklogHistory::default(), 0, 0, 0);
     for second in 0..1200 {
         let (input, capacity) = rates(second);
         end += input;
@@ -14,7 +28,7 @@ fn watch(rates: impl Fn(i64) -> (i64, i64)) -> LagAndRateHistory {
             commit = position;
         }
         if second % 2 == 0 {
-            history.record_sample(At(second * 1000), [(end, (end - commit) as u64)].into_iter(), 0, Duration::MAX);
+            record(&mut history, second, end, end - commit);
         }
     }
     history
@@ -43,7 +57,7 @@ fn an_old_burst_keeps_its_time_beside_a_slow_rise() {
 
 #[test]
 fn no_change_is_claimed_that_was_not_seen() {
-    let cause = |history: LagAndRateHistory| {
+    let cause = |history: Flow| {
         history
             .explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[], &|who| who.id.clone())
             .map(|rise| rise.cause)
@@ -58,20 +72,19 @@ fn no_change_is_claimed_that_was_not_seen() {
 
 #[test]
 fn what_producers_held_back_during_an_outage_is_no_burst() {
-    let mut history = watch(|second| match second {
+    let history = history_of(|second| match second {
         1100..1145 => (0, 0),
         1145 => (4600, 0),
         _ => (100, 110),
     });
     let outage = Outage { began: Wall(1_100_000), ended_or_last_seen_at: Wall(1_144_000), is_over: true };
-    let cause = |history: &LagAndRateHistory| {
+    let cause = |history: &Flow| {
         history
             .explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[outage], &|who| who.id.clone())
             .map(|rise| rise.cause)
     };
-    assert_eq!(cause(&history), Some(RiseCause::Burst));
-    history.drop_samples_between(At(outage.began.0), At(outage.producers_caught_up_at().0));
-    assert_eq!(cause(&history), Some(RiseCause::Outage(outage)));
+    assert_eq!(cause(&history.flow([].into_iter())), Some(RiseCause::Burst));
+    assert_eq!(cause(&history.flow(Outage::spans(&[outage], Wall(0)))), Some(RiseCause::Outage(outage)));
 }
 
 #[test]
@@ -92,10 +105,10 @@ fn only_an_event_at_that_time_is_named() {
 
 #[test]
 fn only_a_commit_that_moved_back_is_a_rewind() {
-    let mut history = watch(|_| (100, 120));
-    history.record_sample(At(1_200_000), [(120_100, 50_000)].into_iter(), 0, Duration::MAX);
+    let mut history = history_of(|_| (100, 120));
+    record(&mut history, 1200, 120_100, 50_000);
     let cause = |rewound_at| {
-        let history = LagAndRateHistory { rewound_at, ..history.clone() };
+        let history = Flow { rewound_at, ..history.flow([].into_iter()) };
         history
             .explain_lag_rise(Wall(0), &RebalanceSummary::default(), &[], &|who| who.id.clone())
             .map(|rise| rise.cause)

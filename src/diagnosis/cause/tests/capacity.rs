@@ -1,6 +1,7 @@
 use super::*;
-use crate::diagnosis::cause::lag_rise::{LagRise, ProduceConsumeRates, RiseCause};
+use crate::diagnosis::cause::lag_rise::{LagRise, RiseCause};
 use crate::diagnosis::evidence::TimeLag;
+use crate::diagnosis::evidence::history::ProduceConsumeRates;
 use crate::diagnosis::rebalances::{Change, MemberReplacementCause};
 use crate::diagnosis::verdict::{Distance, Rebalancing, Remark, Silence, Unresolved};
 

@@ -5,8 +5,8 @@ use std::fmt;
 use std::time::Duration;
 
 use super::BROKER_FAILOVER_DURATION;
-use crate::model::Wall;
 use crate::model::figures::duration;
+use crate::model::{At, Wall};
 
 /// How long after an outage producers take to send their buffered records. They reconnect within 10 s (librdkafka's
 /// `reconnect.backoff.max.ms`).
@@ -21,6 +21,11 @@ pub(crate) struct Outage {
 }
 
 impl Outage {
+    /// The time from the beginning of each outage until its producers had caught up, on the clock that began at `started`.
+    pub(crate) fn spans(outages: &[Self], started: Wall) -> impl Iterator<Item = (At, At)> {
+        outages.iter().map(move |outage| (started.when(outage.began), started.when(outage.producers_caught_up_at())))
+    }
+
     /// The name under which an outage appears in events. Outages are reported like shared causes.
     pub(crate) const EVENT_NAME: &str = "unreachable";
 

@@ -1,7 +1,7 @@
 //! Each explanation beside a change that only coincides with the trouble.
 
 use super::*;
-use crate::diagnosis::cause::lag_rise::ProduceConsumeRates;
+use crate::diagnosis::evidence::history::ProduceConsumeRates;
 
 fn second(second: i64) -> Wall {
     Wall(1_000_000_000 + 1000 * second)
