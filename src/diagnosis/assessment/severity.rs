@@ -153,8 +153,50 @@ impl SeverityInputs<'_> {
 }
 
 impl SeverityReason {
-    /// Builds the group's final [`Judgement`] with the given severity and verdict. The rules' `findings` are adjusted
-    /// so that they state this reason for the severity.
+    /// The finding that states this reason, unless the rules' own `findings` do.
+    fn own_finding(
+        self,
+        (severity, verdict): (Severity, Verdict),
+        findings: &Judgement,
+        group: &ObservedGroup,
+    ) -> Option<Finding> {
+        let about = |partition, reason: Reason| Some(Finding { partition, ..Finding::new(severity, verdict, reason) });
+        let restated = |finding: &Finding| Finding { verdict, severity, ..finding.clone() };
+        match self {
+            Self::Finding | Self::OwnLimit | Self::Page(_) | Self::InputStopped(_) => None,
+            Self::OpenIncident(lasting) | Self::Unrecovered(lasting) => {
+                about(None, Unresolved { verdict, severity, lasting, time: group.time_lag }.into())
+            }
+            Self::Silence(silence) => about(None, Remark::no_input(silence.duration).into()),
+            Self::Starved => about(None, Remark::Problems { count: group.problems.len() }.into()),
+            Self::Unexcused(index) => {
+                let (time, threshold) = (group.partitions[index].time_lag, group.thresholds.time_lag);
+                about(Some(index), Distance::Behind { time, estimate: None, threshold, growing: false }.into())
+            }
+            Self::MemberWithoutCommit(index) => {
+                about(Some(index), uncommitted::missing_commit(&group.partitions[index]))
+            }
+            Self::Uncommitted => {
+                let possible = findings.reasons.iter().filter(|finding| !self.contradicts(finding));
+                possible.min_by_key(|finding| finding.verdict != verdict).map(restated)
+            }
+            // These have no sentence of their own, so the gravest finding speaks for them.
+            Self::NoTrend | Self::SlowDrain(_) | Self::UnprovenDrain(_) | Self::FallingBehind => {
+                findings.lead().filter(|lead| !matches!(lead.reason, Reason::Remark(_))).map(restated)
+            }
+        }
+    }
+
+    /// Whether a finding of the rules would claim more than is known for this reason.
+    fn contradicts(self, finding: &Finding) -> bool {
+        match self {
+            Self::Uncommitted => matches!(finding.reason, Reason::Readers(_)),
+            Self::MemberWithoutCommit(_) => finding.reason == Distance::CaughtUp.into(),
+            _ => false,
+        }
+    }
+
+    /// Builds the group's [`Judgement`]: this reason's own finding, and then the other findings as the rules made them.
     pub(super) fn to_judgement(
         self,
         (severity, verdict): (Severity, Verdict),
@@ -162,43 +204,14 @@ impl SeverityReason {
         unread_ranges: Option<Finding>,
         group: &ObservedGroup,
     ) -> Judgement {
-        let gravest = findings.rank();
+        let own = self.own_finding((severity, verdict), &findings, group);
         let Judgement { mut reasons, completeness, .. } = findings;
-        let mut lead_with = |reason: Reason| {
-            reasons.retain(|finding| finding.reason != reason);
-            reasons.insert(0, Finding::new(severity, verdict, reason));
-        };
-        match self {
-            Self::Finding | Self::OwnLimit | Self::Page(_) => {}
-            Self::OpenIncident(lasting) | Self::Unrecovered(lasting) => {
-                lead_with(Unresolved { verdict, severity, lasting, time: group.time_lag }.into());
-            }
-            Self::Silence(silence) => lead_with(Remark::no_input(silence.duration).into()),
-            Self::Unexcused(index) => {
-                let (time, threshold) = (group.partitions[index].time_lag, group.thresholds.time_lag);
-                lead_with(Distance::Behind { time, estimate: None, threshold, growing: false }.into());
-                reasons[0].partition = Some(index);
-            }
-            Self::Uncommitted => {
-                reasons.retain(|finding| !matches!(finding.reason, Reason::Readers(_)));
-                reasons.sort_by_key(|finding| finding.verdict != verdict);
-                reasons.iter_mut().take(1).for_each(|lead| lead.severity = severity);
-            }
-            Self::MemberWithoutCommit(index) => {
-                lead_with(uncommitted::missing_commit(&group.partitions[index]));
-                reasons[0].partition = Some(index);
-                reasons.retain(|finding| finding.reason != Distance::CaughtUp.into());
-            }
-            Self::Starved => lead_with(Remark::Problems { count: group.problems.len() }.into()),
-            Self::InputStopped(lasting) => reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting))),
-            // These have no rule of their own, so the gravest findings stand for them.
-            Self::NoTrend | Self::SlowDrain(_) | Self::UnprovenDrain(_) | Self::FallingBehind => {
-                for finding in &mut reasons {
-                    if (finding.severity, finding.verdict) == gravest && !matches!(finding.reason, Reason::Remark(_)) {
-                        (finding.severity, finding.verdict) = (severity, verdict);
-                    }
-                }
-            }
+        reasons.retain(|finding| {
+            !self.contradicts(finding) && own.as_ref().is_none_or(|own| own.reason != finding.reason)
+        });
+        reasons.splice(..0, own);
+        if let Self::InputStopped(lasting) = self {
+            reasons.push(Finding::new(severity, verdict, Remark::no_input(lasting)));
         }
         let (severity, verdict) = match unread_ranges {
             Some(warning) if warning.severity == Severity::Warn && severity > Severity::Warn => {
