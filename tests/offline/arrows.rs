@@ -185,6 +185,45 @@ fn no_family_of_remedies_depends_on_itself() {
     assert!(families.is_empty(), "{families:?}");
 }
 
+/// A parent and its children may use each other. An item counts for the file that defines it, whoever exports it.
+#[test]
+fn no_file_of_the_tracker_imports_one_that_imports_it() {
+    let in_tracker = |(place, text): (String, String)| {
+        let module = place.strip_prefix("diagnosis/evidence/tracker/")?.trim_end_matches("mod").to_owned();
+        Some((module, without_test_modules(&text)))
+    };
+    let files: BTreeMap<String, String> = sources().into_iter().filter_map(in_tracker).collect();
+    let words = |text: &str| -> Vec<String> {
+        text.split(|c: char| !c.is_alphanumeric() && c != '_').map(String::from).collect()
+    };
+    let mut homes = BTreeMap::new();
+    for (file, code) in &files {
+        for line in code.lines().filter(|line| line.starts_with("pub")).map(words) {
+            let item = line.windows(2).find(|pair| ["struct", "enum", "fn", "const", "mod"].contains(&&*pair[0]));
+            homes.extend(item.filter(|pair| pair[0] != "mod").map(|pair| (pair[1].clone(), file)));
+        }
+        homes.insert(file.trim_end_matches('/').rsplit('/').next().unwrap().to_owned(), file);
+    }
+    let imports_of = |file: &String| -> BTreeSet<&String> {
+        let statements = files[file].split("\nuse ").skip(1).map(|rest| rest.split(';').next().unwrap());
+        let own = statements
+            .filter_map(|it| it.strip_prefix("super::").or(it.strip_prefix("crate::diagnosis::evidence::tracker::")));
+        let imported = own.flat_map(words).filter(|word| !word.is_empty()).filter_map(|word| homes.get(&word).copied());
+        imported
+            .filter(|other| *other != file && !((other.is_empty() || other.ends_with('/')) && file.starts_with(*other)))
+            .collect()
+    };
+    let mut imports: BTreeMap<&String, _> =
+        files.keys().filter(|file| !file.is_empty()).map(|file| (file, imports_of(file))).collect();
+    assert!(imports[&"commit_stall".to_owned()].contains(&"track/backlog".to_owned()));
+    while let Some((lowest, _)) = imports.iter().find(|(_, uses)| uses.iter().all(|other| !imports.contains_key(other)))
+    {
+        let lowest = *lowest;
+        imports.remove(lowest);
+    }
+    assert!(imports.is_empty(), "{imports:#?}");
+}
+
 /// Any other way to start a program would pass secrets on to it.
 #[test]
 fn one_function_starts_every_program() {

@@ -1,4 +1,4 @@
-//! How far one member has got with its backlog. It ends with that member, and `tracker/phase.rs` has its steps.
+//! How far one member has got with its backlog. It ends with that member, and `tracker/member_phase.rs` has its steps.
 
 use std::time::Duration;
 

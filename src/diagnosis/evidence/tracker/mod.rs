@@ -4,53 +4,47 @@
 //!
 //! | entry | subject |
 //! | --- | --- |
-//! | `poll` | the input and the result of one poll |
-//! | `signs` | the values that the rules read, and the terms for them |
-//! | `track` | one partition: its lag, its commits, their rhythm, record ages and skipped records |
-//! | `consumer` | one member's rates, by the model in `progress` |
-//! | `silence` | when that member's next commit is due, and when it is overdue |
-//! | `lag_trend` | whether it gains on its backlog |
-//! | `input` | the input of a partition whose commits give no window |
-//! | `workload` | what one member has to read, receives and reads, for forecasts |
-//! | `backlog` | whether a stalled partition waits for its turn, or was passed over |
-//! | `conclusion` | the steps that put a partition's evidence together |
-//! | `lateness` | a member's backlog compared with the limit |
-//! | `course` | whether a late backlog has grown |
-//! | `phase` | whether a member recovers, and when that ends |
-//! | `recovery_share` | whether each of its partitions shares in that |
-//! | `retention_risk` | when retention reaches each of its backlogs |
-//! | `waits` | why a partition's records wait, and what lagtop learns from that |
-//! | `schedule` | whether a group that comes and goes is a scheduled job |
-//! | `limit` | the time lag limit that applies to a partition |
+//! | `poll`, `signs`, `time_lag_limit` | the input of one poll, and the values that the rules read |
+//! | `track` | one partition over time: its lag, its commits and their rhythm, its backlog's growth, and skipped records |
+//! | `produce_rate` | the input of a partition whose commits give no window |
 //! | `transaction` | a commit that an open transaction blocks |
-//! | `comparison` | what only several partitions together show |
+//! | `consumer` | one member: its rates, its silence, the trend of its lag, and its workload |
+//! | `waits` | why a partition's records wait, and what lagtop learns from that |
+//! | `applied_limit` | the time lag limit that applies to a partition |
+//! | `commit_stall` | whether a stalled partition waits for its turn, or was passed over |
+//! | `partition_evidence` | puts these together for one partition |
+//! | `retention_risk` | when retention reaches each backlog of a member |
+//! | `member_phase` | whether a member recovers, and when that ends |
+//! | `recovery_share` | whether each of its partitions shares in that |
+//! | `backlog_direction` | whether its backlog grows or drains |
+//! | `across_partitions` | what only several partitions together show |
+//! | `schedule` | whether a group that comes and goes is a scheduled job |
 //! | `start` | where the group begins in a partition without a commit |
 //! | `usage` | dormant groups, and expired offsets |
 //! | `carry_over` | what outlasts a replay of the past or a restart |
+//!
+//! Each entry uses only those above it.
 
-mod backlog;
+mod across_partitions;
+mod applied_limit;
+mod backlog_direction;
 mod carry_over;
-mod comparison;
-mod conclusion;
+mod commit_stall;
 mod consumer;
-mod course;
-mod input;
-mod lag_trend;
-mod lateness;
-mod limit;
-mod phase;
+mod member_phase;
+mod partition_evidence;
 mod poll;
+mod produce_rate;
 mod recovery_share;
 mod retention_risk;
 mod schedule;
 mod signs;
-mod silence;
 mod start;
+mod time_lag_limit;
 mod track;
 mod transaction;
 mod usage;
 mod waits;
-mod workload;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -69,20 +63,20 @@ use crate::diagnosis::tuning::{
     COMMIT_GRACE, MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO,
 };
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
-use comparison::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
+use across_partitions::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
+use applied_limit::GroupLimits;
 use consumer::ConsumerTracker;
-pub(crate) use input::recent_produce_rate;
-pub(crate) use lateness::CatchUpForecast;
-use limit::GroupLimits;
-pub(crate) use limit::TimeLagLimit;
-use phase::PhaseInput;
-pub(crate) use poll::{GroupEvidence, GroupPoll, HiddenTopic, PartitionEvidence, PartitionPoll};
-use silence::LongestJob;
+use consumer::silence::{self, LongestJob};
+pub(crate) use consumer::workload::{MemberProgress, PaceChange, Workload};
+use member_phase::PhaseInput;
+pub(crate) use poll::{GroupPoll, HiddenTopic, PartitionEvidence, PartitionPoll};
+pub(crate) use produce_rate::recent_produce_rate;
+pub(crate) use signs::CatchUpForecast;
 pub(crate) use start::StartPosition;
+pub(crate) use time_lag_limit::TimeLagLimit;
 use track::{Gain, PartitionReading, PartitionTrack};
 pub(crate) use transaction::is_blocked_by_transaction;
 pub(crate) use usage::{DeletedGroup, GroupUsage};
-pub(crate) use workload::{MemberProgress, PaceChange, Workload};
 
 /// The history of one group's commits and consumers, from which the evidence of each poll is derived.
 #[derive(Debug, Clone, Default)]
@@ -131,6 +125,27 @@ pub(crate) struct Tracker {
     /// Whether a commit seems to be past the end of its log, and another poll must confirm that.
     pub may_have_commit_past_log_end: bool,
     pub ledger: Ledger,
+}
+
+/// What the polls so far show about a group.
+#[derive(Debug, Default)]
+pub(crate) struct GroupEvidence {
+    /// In the order of the members.
+    pub workloads: Vec<Workload>,
+    /// The combined workload of the consumers that assign partitions themselves, without joining the group.
+    pub standalone_workload: Workload,
+    /// Measured only while the group has the backlog of an incident.
+    pub backlog: GroupBacklog,
+    /// Whether lagtop, or a process before it, has seen the group commit on time.
+    pub was_seen_on_time: bool,
+    /// A lower bound on the time since the group last committed.
+    pub last_commit_age: Duration,
+    /// The greatest likely age among the records whose age is known only as a lower bound.
+    pub likely_time_lag: Option<Duration>,
+    /// How long a worker of this group may be busy with one record; zero if the group has finished no long job.
+    pub job_time: Duration,
+    /// When the last rebalance ended.
+    pub rebalanced_at: Option<At>,
 }
 
 /// What all partitions have in common in one poll.
@@ -235,14 +250,14 @@ impl Tracker {
             let state = consumer.observe(owned, member, &mut self.ledger, &context);
             has_committed_fresh_record |= state.has_committed_fresh_record(poll);
             for reading in owned.iter_mut() {
-                confirmed_pause = confirmed_pause.max(reading.learn_from_commit(&state, &context));
+                confirmed_pause = confirmed_pause.max(reading.learn_from_commit(state.pace(), &context));
             }
             self.longest_job =
                 LongestJob::longest(self.longest_job, LongestJob::finished_by(owned, &state, &context), poll.now);
             let overdue_after = silence::overdue_after(owned, &state, &context);
             for (index, reading) in owned.iter_mut().enumerate() {
                 evidence[reading.index] =
-                    conclusion::partition_evidence(reading, index, &state, overdue_after, &context);
+                    partition_evidence::partition_evidence(reading, index, &state, overdue_after, &context);
                 has_backlog |= evidence[reading.index].signs.age_trend.is_some();
             }
             let mut workload = Workload::measure(owned, &evidence, &state, &context);
@@ -259,7 +274,13 @@ impl Tracker {
                 input.add_to_group_backlog(phase, &mut backlog);
             }
             workload.progress = workload.progress.in_phase(phase, poll);
-            lateness::update_backlog_direction(owned, &mut evidence, (&state, &workload), &mut phase, &context);
+            backlog_direction::update_backlog_direction(
+                owned,
+                &mut evidence,
+                (&state, &workload),
+                &mut phase,
+                &context,
+            );
             match owner(&owned[0]).and_then(|index| workloads.get_mut(index)) {
                 Some(of_member) => *of_member = Some(workload),
                 None => standalone_workload = workload,

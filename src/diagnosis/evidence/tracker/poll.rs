@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, TimeLagLimit, Workload};
+use super::{CatchUpForecast, CommitSigns, Committed, PartitionRates, TimeLagLimit};
 use crate::assign::client::Client;
 use crate::assign::program::Program;
-use crate::diagnosis::evidence::recovery::{GroupBacklog, Recovery, RecoveryShare};
+use crate::diagnosis::evidence::recovery::{Recovery, RecoveryShare};
 use crate::diagnosis::evidence::{
     Direction, LogHistory, PartitionFacts, PartitionLag, Reset, Retention, Thresholds, TimeLag,
 };
@@ -172,25 +172,4 @@ pub struct PartitionEvidence {
     /// Whether, in a replay of history, the time lag exceeds the limit only by an unreliable interpolation between two
     /// samples of the log end that are far apart.
     pub is_late_only_by_interpolation: bool,
-}
-
-/// What the polls so far show about a group.
-#[derive(Debug, Default)]
-pub(crate) struct GroupEvidence {
-    /// In the order of the members.
-    pub workloads: Vec<Workload>,
-    /// The combined workload of the consumers that assign partitions themselves, without joining the group.
-    pub standalone_workload: Workload,
-    /// Measured only while the group has the backlog of an incident.
-    pub backlog: GroupBacklog,
-    /// Whether lagtop, or a process before it, has seen the group commit on time.
-    pub was_seen_on_time: bool,
-    /// A lower bound on the time since the group last committed.
-    pub last_commit_age: Duration,
-    /// The greatest likely age among the records whose age is known only as a lower bound.
-    pub likely_time_lag: Option<Duration>,
-    /// How long a worker of this group may be busy with one record; zero if the group has finished no long job.
-    pub job_time: Duration,
-    /// When the last rebalance ended.
-    pub rebalanced_at: Option<At>,
 }

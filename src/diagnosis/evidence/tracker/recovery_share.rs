@@ -1,4 +1,4 @@
-//! What a consumer's [phase](super::phase) means for each of its partitions.
+//! What a consumer's [phase](super::member_phase) means for each of its partitions.
 //!
 //! A consumer can gain on a cheap partition while a costly or stuck one falls further behind. So its recovery
 //! excuses the late partitions only when they are seen to gain, too.
@@ -9,7 +9,7 @@
 use std::time::Duration;
 
 use super::consumer::ConsumerState;
-use super::lateness::estimated_time_lag;
+use super::partition_evidence::estimated_time_lag;
 use super::track::PartitionReading;
 use super::{AgeTrend, PartitionEvidence, PollContext, Workload};
 use crate::diagnosis::evidence::recovery::{RecoveryCourse, RecoveryShare};

@@ -34,6 +34,16 @@ use crate::diagnosis::evidence::{Direction, LossDeadline, Rate};
 use crate::model::figures::count;
 use crate::model::{At, Wall};
 
+/// Whether a consumer's records will be within the user's limit by the end of `--drain-within`.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum CatchUpForecast {
+    /// The records will still be late, or there is no forecast.
+    #[default]
+    No,
+    Narrowly,
+    Surely,
+}
+
 /// What the commits of a partition show about its consumer.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own

@@ -40,7 +40,8 @@ pub(super) fn update_waits(
         reading.time_lag.is_at_most(limit / 2) || reading.lag_may_be_transaction_marker
     };
     let has_caught_up = |reading: &PartitionReading<'_>| {
-        (is_young(reading) || reading.has_caught_up(context)) && !reading.may_have_committed_unprocessed(owner, context)
+        (is_young(reading) || reading.has_caught_up(context))
+            && !reading.may_have_committed_unprocessed(owner.pace(), context)
     };
     // A consumer that falls behind still reads each partition to its end in turn, so all must have caught up at once.
     let is_back = assigned.iter().any(|reading| reading.track.lagging_or_unassigned_state.open_wait.is_some())

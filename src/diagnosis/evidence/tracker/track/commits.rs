@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use super::backlog::BacklogState;
 use super::{CommitAdvance, PartitionReading, PartitionTrack};
 use crate::diagnosis::evidence::LogHistory;
 use crate::diagnosis::evidence::progress::CommitTime;
-use crate::diagnosis::evidence::tracker::backlog::BacklogState;
 use crate::diagnosis::evidence::tracker::{Committed, PartitionPoll, PollContext, Rewound};
 use crate::diagnosis::tuning::{MAX_CLOCK_LEAD, MAX_COMMIT_DELAY};
 use crate::model::At;

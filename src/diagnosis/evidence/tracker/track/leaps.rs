@@ -8,19 +8,11 @@ use std::time::Duration;
 
 use super::PartitionReading;
 use super::resets::MAX_LAG_TO_RESET_RATIO;
-use super::skips::{CommitStep, ReadingSpeed};
+use super::skips::{CommitStep, PassedBacklog, ReadingSpeed};
 use super::trouble::ReadingStep;
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadKind};
 use crate::diagnosis::evidence::tracker::PollContext;
 use crate::diagnosis::tuning::{MIN_LEAP_RECORDS, MIN_LEAP_SPEED_FACTOR, MIN_SKIP_STEP_FACTOR};
-
-/// What the commits of one consumer have passed in one poll, in the partitions where they passed much of a backlog.
-#[derive(Debug, Clone, Copy, Default)]
-pub(in crate::diagnosis::evidence::tracker) struct PassedBacklog {
-    records: u64,
-    /// The records per second of their previous steps.
-    previous_speed: f64,
-}
 
 impl PassedBacklog {
     pub(in crate::diagnosis::evidence::tracker) fn of(readings: &[PartitionReading<'_>]) -> Self {

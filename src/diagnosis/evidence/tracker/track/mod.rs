@@ -2,8 +2,10 @@
 //! that keeps up needs only a few plain fields. The state that only a troubled partition needs is boxed.
 
 pub(super) mod ages;
+pub(super) mod backlog;
 mod commits;
 mod continuity;
+pub(super) mod growth;
 mod leaps;
 mod pauses;
 mod purge;
@@ -22,11 +24,11 @@ use crate::diagnosis::tuning::{CHECKPOINT_TIME_DIVISOR, COMMIT_GRACE, MIN_ABSENC
 use crate::model::{At, GroupKind, Name, Wall};
 use ages::RecordAge;
 use continuity::PlaceInOldLog;
-pub(super) use leaps::PassedBacklog;
+pub(super) use pauses::OwnerPace;
 use purge::{PurgeEvidence, is_repartition_topic};
 use resets::Unassigned;
 use skips::CommitStep;
-pub(super) use skips::{Gain, ReadingSpeed};
+pub(super) use skips::{Gain, PassedBacklog, ReadingSpeed};
 use trouble::{BoxedUnlessEmpty, CommitAnomalies, CommitPastLogEnd, LaggingOrUnassignedState, OwnerChanges};
 
 /// What the tracker remembers about one partition of a group from poll to poll.

@@ -4,12 +4,21 @@ use std::time::Duration;
 
 use super::ages::{RecordAge, TimeLagPlateau};
 use super::{PartitionReading, PartitionTrack};
+use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::tracker::PollContext;
-use crate::diagnosis::evidence::tracker::consumer::ConsumerState;
-use crate::diagnosis::evidence::{Direction, TimeLag};
 use crate::diagnosis::tuning::{
     AGE_MARGIN, COMMIT_PAUSE_TOLERANCE_FACTOR, MAX_FIRST_PAUSE_FACTOR, MIN_OVERTAKING_LEAD, MIN_RARE_COMMIT_INTERVAL,
 };
+
+/// What one poll shows about the commits of a partition's owner, over all its partitions.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::diagnosis::evidence::tracker) struct OwnerPace {
+    /// How long they had all stood still before this poll.
+    pub commit_pause: Duration,
+    pub was_just_saturated: bool,
+    pub is_lag_rising: bool,
+    pub max_committed_unprocessed_records: u64,
+}
 
 impl PartitionTrack {
     /// Whether the last commit left no more than arrives before an auto-commit.
@@ -27,10 +36,10 @@ impl PartitionReading<'_> {
     /// thread, often right after `poll` has returned up to 500 records.
     pub(in crate::diagnosis::evidence::tracker) fn may_have_committed_unprocessed(
         &self,
-        owner: &ConsumerState<'_>,
+        owner: OwnerPace,
         context: &PollContext<'_>,
     ) -> bool {
-        let (group, lead) = (context.poll, owner.max_committed_unprocessed_records());
+        let (group, lead) = (context.poll, owner.max_committed_unprocessed_records);
         if lead == 0 {
             return false;
         }
@@ -43,7 +52,7 @@ impl PartitionReading<'_> {
     /// returns the interval before it, capped against outliers, for the group's usual commit interval.
     pub(in crate::diagnosis::evidence::tracker) fn learn_from_commit(
         &mut self,
-        owner: &ConsumerState<'_>,
+        owner: OwnerPace,
         context: &PollContext<'_>,
     ) -> Option<Duration> {
         let advance = self.commit_advance?;
@@ -82,11 +91,11 @@ impl PartitionReading<'_> {
         }
         // Waiting for its turn is no pause of the consumer.
         let backlog = &track.lagging_or_unassigned_state.backlog;
-        let pause = if owner.tracker.progress.was_just_saturated() && !backlog.is_passed_over_by_owner() {
-            advance.preceding_commit_pause.min(owner.commit_pause_before_this_poll)
+        let pause = if owner.was_just_saturated && !backlog.is_passed_over_by_owner() {
+            advance.preceding_commit_pause.min(owner.commit_pause)
         } else if backlog.is_next_to_be_read() {
             // A sink commits its partitions one by one. Only a longer wait would have shown that as passing over.
-            advance.preceding_commit_pause.min(owner.commit_pause_before_this_poll + MIN_OVERTAKING_LEAD)
+            advance.preceding_commit_pause.min(owner.commit_pause + MIN_OVERTAKING_LEAD)
         } else {
             advance.preceding_commit_pause
         };
@@ -98,9 +107,9 @@ impl PartitionReading<'_> {
             return None;
         }
         // While an owner begins to fall behind, each partition still catches up in its turn.
-        let waited_shortly = advance.preceding_commit_pause > 2 * owner.commit_pause_before_this_poll
+        let waited_shortly = advance.preceding_commit_pause > 2 * owner.commit_pause
             && advance.preceding_commit_pause <= group.thresholds.time_lag;
-        if waited_shortly && owner.trend.direction == Some(Direction::Rising) {
+        if waited_shortly && owner.is_lag_rising {
             track.time_lag_seconds_after_commit = None;
         }
         if !track.last_commit_caught_up(pause, group.thresholds.time_lag) {

@@ -12,7 +12,7 @@
 use std::time::Duration;
 
 use super::trouble::ReadingStep;
-use super::{CommitAdvance, PartitionReading, PartitionTrack, PassedBacklog};
+use super::{CommitAdvance, PartitionReading, PartitionTrack};
 use crate::diagnosis::evidence::ledger::{CommitRead, Jump, Ledger, SkipReason, StartAtEnd, UnreadKind, UnreadOffsets};
 use crate::diagnosis::evidence::tracker::{PartitionPoll, PollContext, StartPosition};
 use crate::diagnosis::evidence::{PartitionLag, Reset};
@@ -20,6 +20,14 @@ use crate::diagnosis::tuning::{
     MAX_GAP_WITH_KNOWN_ORDER, MAX_PLAUSIBLE_READ_RATE, MAX_STEP_VARIATION, MIN_ABSENCE, MIN_LEAP_SPEED_FACTOR,
     MIN_SKIP_STEP_FACTOR,
 };
+
+/// What the commits of one consumer have passed in one poll, in the partitions where they passed much of a backlog.
+#[derive(Debug, Clone, Copy, Default)]
+pub(in crate::diagnosis::evidence::tracker) struct PassedBacklog {
+    pub(super) records: u64,
+    /// The records per second of their previous steps.
+    pub(super) previous_speed: f64,
+}
 
 /// What is known about the speed of a partition's consumer, in records per second.
 #[derive(Debug, Clone, Copy)]

@@ -5,11 +5,11 @@ use std::ops::Deref;
 use std::time::Duration;
 
 use super::ages::TimeLagPlateau;
+use super::backlog::BacklogState;
+use super::growth::BacklogExtremes;
 use super::resets::Unassigned;
 use crate::diagnosis::evidence::learned::Wait;
 use crate::diagnosis::evidence::tracker::Rewound;
-use crate::diagnosis::evidence::tracker::backlog::BacklogState;
-use crate::diagnosis::evidence::tracker::course::BacklogExtremes;
 use crate::model::At;
 
 /// The extra state of a partition that is behind, or has no owner.

@@ -1,12 +1,15 @@
 //! One member, or the unassigned partitions of a group. This file passes their offsets to the model in `progress`, and
 //! returns what applies to all of the consumer's partitions.
 
+mod lag_trend;
+pub(super) mod silence;
+pub(super) mod workload;
+
 use std::time::Duration;
 
-use super::lag_trend::LagTrend;
-use super::silence::Silence;
-use super::track::{PartitionReading, PassedBacklog, ReadingSpeed};
-use super::{GroupPoll, MemberProgress, PartitionRates, PollContext, Workload};
+use super::track::backlog::NewestConsumedWriteTime;
+use super::track::{OwnerPace, PartitionReading, PassedBacklog, ReadingSpeed};
+use super::{GroupPoll, PartitionRates, PollContext};
 use crate::assign::program::Program;
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
@@ -16,6 +19,9 @@ use crate::diagnosis::tuning::{
     COMMIT_GRACE, COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_UNCOMMITTED_LAG_SHARE, RATE_RISE_FACTOR, SHORTEST,
 };
 use crate::model::{At, GroupKind, Member, Name};
+use lag_trend::LagTrend;
+use silence::Silence;
+use workload::{MemberProgress, Workload};
 
 /// The kind of consumer that reads a set of partitions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,18 +64,6 @@ struct SampledPartition {
     offsets: Offsets,
     /// The number of the partition's commits that are not yet part of a sample.
     unsampled_commits: u32,
-}
-
-/// The write time of the newest record that a consumer has just committed.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum NewestConsumedWriteTime {
-    /// The committed records are older than the known history of their logs.
-    Old,
-    /// The history of the logs is unknown, but they have no lag now, so the time of the commit is used as the write
-    /// time.
-    Assumed(At),
-    /// The newest committed record was written at this time or later.
-    Known(At),
 }
 
 /// What one poll shows about a consumer as a whole.
@@ -394,6 +388,15 @@ impl PartitionReading<'_> {
 }
 
 impl ConsumerState<'_> {
+    pub(super) fn pace(&self) -> OwnerPace {
+        OwnerPace {
+            commit_pause: self.commit_pause_before_this_poll,
+            was_just_saturated: self.tracker.progress.was_just_saturated(),
+            is_lag_rising: self.trend.direction == Some(Direction::Rising),
+            max_committed_unprocessed_records: self.max_committed_unprocessed_records(),
+        }
+    }
+
     /// Whether this poll's commit covers a record that was not late yet. The lag after a commit does not show that: the
     /// reader of a quiet retry topic has none either.
     pub(super) fn has_committed_fresh_record(&self, poll: &GroupPoll<'_>) -> bool {

@@ -2,7 +2,7 @@
 //!
 //! The decision uses no throughput and no timer. A consumer's backlog is sampled at its commits, so that batches leave
 //! no sawtooth, and is compared with its own high and low marks. Each partition keeps its part of the marks, so that
-//! the marks outlast a rebalance. Only a confirmed recovery ends the growth: see [`phase`](super::phase).
+//! the marks outlast a rebalance. Only a confirmed recovery ends the growth: see `member_phase`.
 
 use std::time::Duration;
 
@@ -86,7 +86,7 @@ impl BacklogExtremes {
 
     /// Whether the backlog has come down to this many records by more than chance, or a commit that is `records_ahead`
     /// of the work, can explain. One that is already draining must reach a new low.
-    pub(super) fn has_fallen_to(self, records: u64, records_ahead: u64) -> bool {
+    pub(in crate::diagnosis::evidence::tracker) fn has_fallen_to(self, records: u64, records_ahead: u64) -> bool {
         if self.has_turned {
             return records < self.lowest_records;
         }
@@ -95,7 +95,7 @@ impl BacklogExtremes {
     }
 
     /// Marks a backlog of this many records as draining, because its recovery is confirmed.
-    pub(super) fn turned_at(self, records: u64) -> Self {
+    pub(in crate::diagnosis::evidence::tracker) fn turned_at(self, records: u64) -> Self {
         if self.has_turned {
             self
         } else {
@@ -151,7 +151,7 @@ impl BacklogExtremes {
 }
 
 /// The random fluctuation, in records, to expect in a backlog of this size. Below 900 records, it exceeds 10 %.
-pub(super) fn backlog_noise_in_records(records: u64) -> u64 {
+pub(in crate::diagnosis::evidence::tracker) fn backlog_noise_in_records(records: u64) -> u64 {
     (NOISE_STANDARD_DEVIATIONS * (records as f64).sqrt()) as u64
 }
 

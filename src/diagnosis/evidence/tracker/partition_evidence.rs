@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::backlog::{self, CommitStall};
+use super::applied_limit::AppliedLimit;
+use super::commit_stall::{self, CommitStall};
 use super::consumer::{ConsumerKind, ConsumerState};
-use super::limit::AppliedLimit;
 use super::track::PartitionReading;
 use super::{AgeTrend, CommitSigns, PartitionEvidence, PartitionRates, PollContext};
 use crate::diagnosis::evidence::{Direction, TimeLag};
@@ -62,7 +62,7 @@ pub(super) fn partition_evidence(
         delayed_lag_measurement: reading.delayed_lag_measurement,
         offsets_possibly_without_records: offsets_possibly_without_records(reading),
         lag_may_be_transaction_marker: reading.lag_may_be_transaction_marker,
-        may_hide_late_records: reading.may_have_committed_unprocessed(owner, context),
+        may_hide_late_records: reading.may_have_committed_unprocessed(owner.pace(), context),
         time_lag: reading.time_lag,
         unread_records_without_commit: reading.unread_records_without_commit,
         records_behind_open_transaction: open_transaction,
@@ -114,13 +114,13 @@ fn observe_backlog(
     limit: Duration,
     context: &PollContext<'_>,
 ) -> LagTrends {
-    let (trend, of_age) = backlog::backlog_trends(reading, owner, limit, context.poll);
+    let (trend, of_age) = commit_stall::backlog_trends(reading, owner, limit, context.poll);
     let arrives = rates.written.is_some_and(|rate| rate.per_second > 0.0);
     let by_input = if arrives { Direction::Rising } else { Direction::Flat };
     let (own, of_owner) = if stall.is_not_being_consumed(owner) {
         (by_input, by_input)
     } else {
-        (direction, backlog::owner_lag_trend_for_partition(reading, trend, stall))
+        (direction, commit_stall::owner_lag_trend_for_partition(reading, trend, stall))
     };
     if let Some(member) = reading.poll.owner_member_index.and_then(|index| context.poll.description.members.get(index))
     {
@@ -145,6 +145,16 @@ fn clear_backlog(reading: &mut PartitionReading<'_>, context: &PollContext<'_>) 
         Direction::Unknown
     };
     LagTrends { partition_lag: own, owner_backlog: None, time_lag: None }
+}
+
+/// The age of the partition's oldest unread record. If only a lower bound is known, the lag divided by the produce rate
+/// is used when that is higher. Such an estimate is used for trends, but never raises an alert by itself.
+pub(super) fn estimated_time_lag(reading: &PartitionReading<'_>, evidence: &PartitionEvidence) -> Duration {
+    reading
+        .time_lag
+        .at_least()
+        .max(reading.time_lag.estimate_from_produce_rate(reading.lag_in_records().into(), evidence.rates.written))
+        .unwrap_or_default()
 }
 
 fn time_partition_was_observed(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> Duration {

@@ -8,8 +8,8 @@
 use std::time::Duration;
 
 use super::consumer::{ConsumerKind, ConsumerState};
-use super::course::{BacklogExtremes, backlog_noise_in_records};
 use super::track::PartitionReading;
+use super::track::growth::{BacklogExtremes, backlog_noise_in_records};
 use super::{AgeTrend, GroupPoll, PartitionEvidence, PollContext, Workload, waits};
 use crate::diagnosis::evidence::Direction;
 use crate::diagnosis::evidence::drain_time::drains_within;

@@ -1,14 +1,14 @@
 //! A consumer's workload: what it has to read, what it receives, and how fast it is. The later stages forecast from
 //! this value.
 
-use super::consumer::ConsumerState;
-use super::input::recent_produce_rate;
-use super::track::PartitionReading;
-use super::{GroupPoll, PartitionEvidence, PollContext};
+use super::ConsumerState;
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::evidence::drain_time::{Demand, drains_within};
 use crate::diagnosis::evidence::progress::SpeedMeasurement;
 use crate::diagnosis::evidence::recovery::MemberPhase;
+use crate::diagnosis::evidence::tracker::produce_rate::recent_produce_rate;
+use crate::diagnosis::evidence::tracker::track::PartitionReading;
+use crate::diagnosis::evidence::tracker::{GroupPoll, PartitionEvidence, PollContext};
 
 /// The workload of a member, or of all consumers that assign themselves. Rates are in records per second.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -52,7 +52,7 @@ pub(crate) enum PaceChange {
 }
 
 impl MemberProgress {
-    pub(super) fn in_phase(self, phase: MemberPhase, poll: &GroupPoll<'_>) -> Self {
+    pub(in crate::diagnosis::evidence::tracker) fn in_phase(self, phase: MemberPhase, poll: &GroupPoll<'_>) -> Self {
         let pace_change = match phase {
             MemberPhase::Checking => Some(PaceChange::Resumed),
             MemberPhase::Recovering(course) => course.speed_before.map(PaceChange::Faster),
@@ -76,7 +76,7 @@ pub(crate) struct CycleInput {
 impl CycleInput {
     /// Measures it for a consumer with a backlog. `None` if the present input is the one to expect: no cycle recurs, the
     /// input is above its mean, or the backlog will be gone before the input rises again.
-    pub(super) fn measure(
+    pub(in crate::diagnosis::evidence::tracker) fn measure(
         readings: &[PartitionReading<'_>],
         throughput: f64,
         context: &PollContext<'_>,
@@ -96,14 +96,14 @@ impl CycleInput {
         (cycle_input.total() > present && !drains_within(in_this_lull, next_rise_at.since(now))).then_some(cycle_input)
     }
 
-    pub(super) fn total(&self) -> f64 {
+    pub(in crate::diagnosis::evidence::tracker) fn total(&self) -> f64 {
         self.by_partition.iter().map(|(_, rate)| rate).sum()
     }
 }
 
 impl Workload {
     /// Measures a consumer whose partitions have their rates in `evidence`.
-    pub(super) fn measure(
+    pub(in crate::diagnosis::evidence::tracker) fn measure(
         readings: &[PartitionReading<'_>],
         evidence: &[PartitionEvidence],
         consumer: &ConsumerState<'_>,

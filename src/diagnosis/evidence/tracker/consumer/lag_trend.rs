@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
-use super::PollContext;
 use super::silence::Silence;
-use super::track::PartitionReading;
 use super::workload::CycleInput;
 use crate::diagnosis::evidence::Direction;
 use crate::diagnosis::evidence::progress::ConsumerProgress;
+use crate::diagnosis::evidence::tracker::PollContext;
+use crate::diagnosis::evidence::tracker::track::PartitionReading;
 use crate::diagnosis::tuning::{COMMIT_GRACE, INPUT_RATE_WINDOW, PATIENCE};
 
-pub(super) struct LagTrend {
+pub(in crate::diagnosis::evidence::tracker) struct LagTrend {
     /// `None` if the consumer's commits show no trend.
     pub direction: Option<Direction>,
     /// Set if the expected input is the mean over whole cycles.
@@ -20,7 +20,7 @@ pub(super) struct LagTrend {
 }
 
 impl LagTrend {
-    pub(super) fn measure(
+    pub(in crate::diagnosis::evidence::tracker) fn measure(
         readings: &[PartitionReading<'_>],
         progress: &ConsumerProgress,
         silence: Silence,

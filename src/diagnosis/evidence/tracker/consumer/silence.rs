@@ -1,15 +1,15 @@
 //! How long a consumer has not committed, and when its next commit is due.
 //!
-//! This is one of two silences. The other is that of a partition which its working owner passes over: see `backlog`.
+//! This is one of two silences. The other is that of a partition which its working owner passes over: see `commit_stall`.
 //!
 //! A consumer that delays records on purpose seems to hang when records arrive after a quiet time. It is STOPPED until
 //! its first commit, unless the user gives it a limit of its own.
 
 use std::time::Duration;
 
-use super::PollContext;
-use super::consumer::{ConsumerKind, ConsumerState, ConsumerTracker};
-use super::track::PartitionReading;
+use super::{ConsumerKind, ConsumerState, ConsumerTracker};
+use crate::diagnosis::evidence::tracker::PollContext;
+use crate::diagnosis::evidence::tracker::track::PartitionReading;
 use crate::diagnosis::tuning::{
     BATCH_GROWTH_FACTOR, COMMIT_GRACE, COMMIT_PAUSES_UNTIL_OVERDUE, FIRST_COMMIT_OVERDUE_AFTER, LEARNED_WAIT_RETENTION,
     MAX_ASSUMED_COMMIT_INTERVAL, MIN_COMMIT_OVERDUE_TIME, MISSED_TIMER_COMMITS_UNTIL_OVERDUE,
@@ -18,7 +18,7 @@ use crate::diagnosis::tuning::{
 use crate::model::At;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Silence {
+pub(in crate::diagnosis::evidence::tracker) struct Silence {
     /// The time since a committed offset last advanced in any of the consumer's partitions, under any owner.
     pub lasted: Duration,
     /// How long a silence its rhythm and its client's batch explain; `None` before its second commit.
@@ -31,7 +31,7 @@ pub(super) struct Silence {
 }
 
 impl Silence {
-    pub(super) fn measure(
+    pub(in crate::diagnosis::evidence::tracker) fn measure(
         readings: &[PartitionReading<'_>],
         consumer: &ConsumerTracker,
         kind: ConsumerKind,
@@ -73,7 +73,7 @@ impl Silence {
     }
 
     /// For how long after a commit the consumer counts as working at its measured pace.
-    pub(super) fn explained_time(self) -> Duration {
+    pub(in crate::diagnosis::evidence::tracker) fn explained_time(self) -> Duration {
         self.next_commit_late_after.unwrap_or(MIN_COMMIT_OVERDUE_TIME)
     }
 }
@@ -97,7 +97,7 @@ fn has_only_old_commits(readings: &[PartitionReading<'_>], context: &PollContext
 /// The longest job that a group has finished. A worker that commits after each record shows no rhythm: it is silent for
 /// as long as the record takes.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct LongestJob {
+pub(in crate::diagnosis::evidence::tracker) struct LongestJob {
     took: Duration,
     finished_at: At,
 }
@@ -105,7 +105,7 @@ pub(super) struct LongestJob {
 impl LongestJob {
     /// The job that a member has finished in this poll, if that took longer than a commit may always take. A member that
     /// resumes after a fault commits all that has piled up, and not a single record.
-    pub(super) fn finished_by(
+    pub(in crate::diagnosis::evidence::tracker) fn finished_by(
         readings: &[PartitionReading<'_>],
         owner: &ConsumerState<'_>,
         context: &PollContext<'_>,
@@ -119,13 +119,17 @@ impl LongestJob {
     }
 
     /// The longer of two jobs. Like all that lagtop learns, a job is forgotten after a week.
-    pub(super) fn longest(earlier: Option<Self>, latest: Option<Self>, now: At) -> Option<Self> {
+    pub(in crate::diagnosis::evidence::tracker) fn longest(
+        earlier: Option<Self>,
+        latest: Option<Self>,
+        now: At,
+    ) -> Option<Self> {
         let earlier = earlier.filter(|job| now.since(job.finished_at) <= LEARNED_WAIT_RETENTION);
         earlier.into_iter().chain(latest).max_by_key(|job| job.took)
     }
 
     /// How long the next job may take.
-    pub(super) fn allowed_time(self) -> Duration {
+    pub(in crate::diagnosis::evidence::tracker) fn allowed_time(self) -> Duration {
         self.took.mul_f64(BATCH_GROWTH_FACTOR) + COMMIT_GRACE
     }
 }
@@ -135,7 +139,7 @@ impl LongestJob {
 ///
 /// A client commits all its partitions by one rhythm, so one time holds for all of them. They must have learned from
 /// this poll's commits, or a pause that has just proven harmless would still count as too long.
-pub(super) fn overdue_after(
+pub(in crate::diagnosis::evidence::tracker) fn overdue_after(
     readings: &[PartitionReading<'_>],
     owner: &ConsumerState<'_>,
     context: &PollContext<'_>,

@@ -1,37 +1,18 @@
-//! Compares the backlog of one consumer with the limit, and passes that backlog to [`course`](super::course).
+//! Whether the backlog of one consumer grows or drains, and whether it will be within the limit in time.
 
 use std::time::Duration;
 
 use super::consumer::ConsumerState;
-use super::course::{BacklogExtremes, BacklogSample};
+use super::partition_evidence::estimated_time_lag;
 use super::recovery_share::{follow_recovering_owner, mark_draining_partitions, mark_partitions_left_behind};
 use super::track::PartitionReading;
 use super::track::ages::RecordAge;
-use super::{AgeTrend, PartitionEvidence, PollContext, Workload};
+use super::track::growth::{BacklogExtremes, BacklogSample};
+use super::{AgeTrend, CatchUpForecast, PartitionEvidence, PollContext, Workload};
 use crate::diagnosis::evidence::recovery::MemberPhase;
 use crate::diagnosis::evidence::{Direction, TimeLag};
 use crate::diagnosis::tuning::{AGE_MARGIN, MAX_ASSUMED_COMMIT_INTERVAL, SAFE_THROUGHPUT_SHARE, SHORTEST};
 use crate::model::At;
-
-/// Whether a consumer's records will be within the user's limit by the end of `--drain-within`.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum CatchUpForecast {
-    /// The records will still be late, or there is no forecast.
-    #[default]
-    No,
-    Narrowly,
-    Surely,
-}
-
-/// The age of the partition's oldest unread record. If only a lower bound is known, the lag divided by the produce rate
-/// is used when that is higher. Such an estimate is used for trends, but never raises an alert by itself.
-pub(super) fn estimated_time_lag(reading: &PartitionReading<'_>, evidence: &PartitionEvidence) -> Duration {
-    reading
-        .time_lag
-        .at_least()
-        .max(reading.time_lag.estimate_from_produce_rate(reading.lag_in_records().into(), evidence.rates.written))
-        .unwrap_or_default()
-}
 
 /// Decides whether a consumer's backlog grows or drains, and writes the result into the evidence of its partitions.
 pub(super) fn update_backlog_direction(

@@ -5,27 +5,10 @@ use std::time::Duration;
 
 use super::consumer::{ConsumerKind, ConsumerState};
 use super::track::PartitionReading;
-use super::{AgeTrend, GroupPoll, PollContext, waits};
+use super::{AgeTrend, GroupPoll, PollContext, TimeLagLimit, waits};
+use crate::diagnosis::evidence::Direction;
 use crate::diagnosis::evidence::learned::{DailyDowntime, LearnedBehavior, RaisedLimit, WaitKind};
-use crate::diagnosis::evidence::{Direction, Thresholds};
 use crate::diagnosis::tuning::{FIRST_COMMIT_OVERDUE_AFTER, MAX_EXCUSED_BACKLOG_AGE, MIN_RARE_COMMIT_INTERVAL};
-
-/// The age above which records are late, and where that limit comes from.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum TimeLagLimit {
-    /// The `--time-lag` that applies to all groups.
-    General(Duration),
-    /// A limit that the user set for this group. Nothing that lagtop learns raises such a limit.
-    Own(Duration),
-    /// A limit above `--time-lag` that lagtop has learned from the group's past.
-    Raised(RaisedLimit),
-}
-
-impl Default for TimeLagLimit {
-    fn default() -> Self {
-        Self::General(Thresholds::default().time_lag)
-    }
-}
 
 /// A group's configured time lag limit, and the group's usual delays that may raise that limit, as of one poll.
 pub(super) struct GroupLimits {
@@ -193,27 +176,6 @@ pub(super) struct UsualWait {
 }
 
 impl TimeLagLimit {
-    pub(crate) fn max_time_lag(self) -> Duration {
-        match self {
-            Self::General(time) | Self::Own(time) => time,
-            Self::Raised(raised) => raised.max_time_lag(),
-        }
-    }
-
-    pub(crate) fn is_group_specific(self) -> bool {
-        matches!(self, Self::Own(_))
-    }
-
-    /// Whether the limit was learned from backlogs of running consumers, and not from a job or a rhythm.
-    pub(crate) fn is_usual_backlog(self) -> bool {
-        matches!(self, Self::Raised(RaisedLimit::Usual(WaitKind::Backlog, _)))
-    }
-
-    /// Whether a wait of the length `wait` is still normal for a periodic job. `usual` is its usual time between runs.
-    pub(crate) fn is_normal_gap_between_job_runs(usual: Duration, wait: Duration) -> bool {
-        wait <= RaisedLimit::Usual(WaitKind::Absence, usual).max_time_lag()
-    }
-
     /// The group's recurring delay that explains a partition's time lag, if any. `age` is the lower bound of the time
     /// lag, and `likely_age` is its best estimate.
     pub(super) fn usual_wait_excusing_time_lag(self, age: Duration, likely_age: Duration) -> Option<UsualWait> {
