@@ -108,7 +108,7 @@ impl Pipeline<'_> {
         let assessment = assessment::assess(&observed, &evidence, &forecast, &findings, &mut remembered, &conditions);
         let judgement_context = findings.context;
         let assessed = AssessedGroup::new(observed, forecast, findings, assessment);
-        let planned = plan::prepare(assessed, &mut memory.held_plan, self.plan_settings(), now);
+        let planned = plan::prepare(assessed, &mut memory.plan, self.plan_settings(), now);
         let explained = self.prepare_cause(planned, memory);
         self.publish(explained, judgement_context, evidence, facts, memory)
     }
@@ -178,7 +178,7 @@ impl Pipeline<'_> {
             logs: self.context.partition_offset_histories,
             tracker: &memory.evidence_tracker,
             backlog_history: &memory.backlog_history,
-            held_plan: memory.held_plan.as_ref(),
+            held_plan: memory.plan.held(),
             settings: AdviceSettings {
                 target_drain_time: preferences.drain_within,
                 shows_advice: preferences.advice,

@@ -1,7 +1,5 @@
 //! What the monitor remembers about a group between snapshots.
 
-use std::sync::Arc;
-
 use super::events::EventReporter;
 use super::pairing::CommitAndEndOffsetPairing;
 use super::rest::InactiveGroupOffsets;
@@ -11,7 +9,7 @@ use crate::diagnosis::evidence::history::BacklogHistory;
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
 use crate::diagnosis::evidence::{HiddenTopic, Tracker};
 use crate::diagnosis::forecast::ConsumerObservations;
-use crate::diagnosis::plan::HeldPlan;
+use crate::diagnosis::plan::PlanMemory;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::PAGES_AFTER;
 use crate::diagnosis::verdict::incident::Incidents;
@@ -44,7 +42,7 @@ pub(crate) struct GroupMemory {
     /// The group's severity and verdict at the last time that its lag data was up to date.
     pub verdict_before_data_went_stale: Option<(Severity, Verdict)>,
     pub event_reporter: EventReporter,
-    pub held_plan: Option<Arc<HeldPlan>>,
+    pub plan: PlanMemory,
     pub consumer_observations: ConsumerObservations,
     pub cause: CauseMemory,
     /// The group's last offsets, stored while it has no members and no new commits. With them, a poll can update the

@@ -5,6 +5,7 @@
 //! Only the group's polls decide which figures are held, and holding them runs no assignor. So the result does not
 //! depend on when a screen asks for it.
 
+use std::mem::take;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -15,8 +16,8 @@ use crate::diagnosis::plan::options::pools::consume_rate_to_drain_within;
 use crate::diagnosis::plan::options::review::SearchResultWithForecasts;
 use crate::model::At;
 
-/// Rates swing most right after a change, so for this long they replace no figures.
-const MIN_HOLD_TIME: Duration = Duration::from_secs(15);
+/// How often the rates are compared with the held ones. Each comparison gives noise a chance to replace them.
+const COMPARISON_INTERVAL: Duration = Duration::from_secs(15);
 const MAX_HOLD_TIME: Duration = Duration::from_secs(300);
 /// A plan is recomputed once a member capacity, a required consume rate or a partition's speed limit has changed by
 /// more than this fraction.
@@ -33,37 +34,96 @@ pub(crate) struct HeldPlan {
     search: OnceLock<Arc<OptionSearchResult>>,
 }
 
-impl HeldPlan {
-    pub(super) fn has_expired(&self, now: At) -> bool {
-        now.since(self.polled_at) >= MAX_HOLD_TIME
+/// What a group remembers for its plans.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct PlanMemory {
+    held: Option<Arc<HeldPlan>>,
+    compared_at: At,
+    /// Of the comparisons since the held poll.
+    inputs: InputSums,
+}
+
+impl PlanMemory {
+    pub(crate) fn held(&self) -> Option<&Arc<HeldPlan>> {
+        self.held.as_ref()
     }
 
-    /// What to hold after a poll that has found `basis` and `limits`.
+    /// Takes in a poll that cannot be planned by rates.
+    pub(super) fn forget_if_expired(&mut self, now: At) {
+        if self.held.as_ref().is_some_and(|held| now.since(held.polled_at) >= MAX_HOLD_TIME) {
+            *self = Self::default();
+        }
+    }
+
+    /// Takes in a poll that has found `basis` and `limits`, and returns what to plan from.
     pub(super) fn keep_or_renew(
-        held: Option<Arc<Self>>,
+        &mut self,
         basis: &Arc<Basis>,
         limits: &Arc<[PartitionSpeedLimit]>,
         rating_settings: OptionRatingSettings,
         now: At,
-    ) -> Arc<Self> {
-        let still_fits = |held: &Arc<Self>| {
-            let are_rates_similar = || {
-                held.basis.has_similar_rates_to(basis, rating_settings.drain_within)
-                    && are_limits_similar(&held.speed_limits, limits)
-            };
-            !held.has_expired(now)
-                && held.rating_settings.program == rating_settings.program
-                && held.basis.has_same_assignment_as(basis)
-                // A partition limit that appears or ends makes every forecast wrong.
-                && held.speed_limits.is_empty() == limits.is_empty()
-                && (now.since(held.polled_at) < MIN_HOLD_TIME || are_rates_similar())
+    ) -> Arc<HeldPlan> {
+        let held = self.held.take().filter(|held| {
+            held.rating_settings.program == rating_settings.program && held.basis.has_same_assignment_as(basis)
+        });
+        // A partition limit that appears or ends makes every forecast wrong, so it does not wait for a comparison.
+        let is_comparison_due = now.since(self.compared_at) >= COMPARISON_INTERVAL
+            || held.as_ref().is_none_or(|held| held.speed_limits.is_empty() != limits.is_empty());
+        if is_comparison_due {
+            self.compared_at = now;
+        }
+        let plan_from = |basis, polled_at| {
+            let speed_limits = Arc::clone(limits);
+            Arc::new(HeldPlan { basis, speed_limits, polled_at, rating_settings, search: OnceLock::new() })
         };
-        held.filter(still_fits).unwrap_or_else(|| {
-            let (basis, speed_limits) = (Arc::clone(basis), Arc::clone(limits));
-            Arc::new(Self { basis, speed_limits, polled_at: now, rating_settings, search: OnceLock::new() })
-        })
+        let held = match held {
+            Some(held) if !is_comparison_due => held,
+            Some(held) if held.basis.has_similar_rates_to(basis, rating_settings.drain_within) => {
+                self.inputs.add(basis);
+                if now.since(held.polled_at) >= MAX_HOLD_TIME {
+                    plan_from(take(&mut self.inputs).as_mean_in(basis).into(), now)
+                } else if are_limits_similar(&held.speed_limits, limits) {
+                    held
+                } else {
+                    // Limits change just after a rebalance, when the newest rates are least reliable.
+                    plan_from(Arc::clone(&held.basis), held.polled_at)
+                }
+            }
+            _ => {
+                self.inputs = InputSums::default();
+                plan_from(Arc::clone(basis), now)
+            }
+        };
+        Arc::clone(self.held.insert(held))
+    }
+}
+
+/// Each partition's input, summed over some polls. Held from one poll with a low input, a plan would recommend what the
+/// next ones refute, back and forth for five minutes.
+#[derive(Debug, Clone, Default)]
+struct InputSums {
+    by_partition: Vec<f64>,
+    polls: u32,
+}
+
+impl InputSums {
+    fn add(&mut self, basis: &Basis) {
+        let inputs = || basis.pace.written.iter().flatten();
+        self.by_partition.resize(inputs().count(), 0.0);
+        self.by_partition.iter_mut().zip(inputs()).for_each(|(sum, input)| *sum += input.unwrap_or(0.0));
+        self.polls += 1;
     }
 
+    fn as_mean_in(&self, basis: &Basis) -> Basis {
+        let mut mean = basis.clone();
+        for (input, sum) in mean.pace.written.iter_mut().flatten().zip(&self.by_partition) {
+            *input = input.and(Some(sum / f64::from(self.polls)));
+        }
+        mean
+    }
+}
+
+impl HeldPlan {
     /// The changes that could reduce the group's lag, each with its forecast for `newest`, the group in the latest poll.
     pub(in crate::diagnosis::plan) fn options_with_forecasts(&self, newest: &Basis) -> SearchResultWithForecasts {
         let settings = self.rating_settings;

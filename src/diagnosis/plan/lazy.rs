@@ -9,7 +9,8 @@ use super::bars::{self, TopicWord};
 use super::drain_range::DrainRange;
 use super::options::review::SearchResultWithForecasts;
 use super::{
-    Answer, Drawbacks, HeldPlan, OptionRatingSettings, OptionSearchResult, Options, PartialRecovery, PlanView, Question,
+    Answer, Drawbacks, HeldPlan, OptionRatingSettings, OptionSearchResult, Options, PartialRecovery, PlanMemory,
+    PlanView, Question,
 };
 use crate::assign::Assignor;
 use crate::diagnosis::assessment::AssessedGroup;
@@ -46,21 +47,15 @@ impl DerefMut for PlannedGroup {
     }
 }
 
-/// Prepares a group's plans without running an assignor. `held` has the figures that earlier polls have kept for them.
-pub(crate) fn prepare(
-    group: AssessedGroup,
-    held: &mut Option<Arc<HeldPlan>>,
-    settings: PlanSettings,
-    now: At,
-) -> PlannedGroup {
+/// Prepares a group's plans without running an assignor.
+pub(crate) fn prepare(group: AssessedGroup, memory: &mut PlanMemory, settings: PlanSettings, now: At) -> PlannedGroup {
     let latest = group.basis.as_ref().filter(|basis| basis.can_plan_by_rates() && !basis.assigns_tasks());
     let inputs = if let Some(basis) = latest.filter(|_| group.metrics.is_some()) {
         let rating = OptionRatingSettings { program: group.program(), drain_within: settings.drain_within };
         let limits = group.consumers.partition_speed_limits.clone().unwrap_or_default();
-        *held = Some(HeldPlan::keep_or_renew(held.take(), basis, &limits, rating, now));
-        held.clone()
+        Some(memory.keep_or_renew(basis, &limits, rating, now))
     } else {
-        held.take_if(|held| held.has_expired(now));
+        memory.forget_if_expired(now);
         None
     };
     let has_assignment = group.basis.is_some() || group.metrics.is_some();

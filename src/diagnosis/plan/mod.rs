@@ -54,7 +54,7 @@ pub(crate) use bars::{
     AssignmentBarChart, AssignmentSide, BarQuantity, Holding, ListedPartition, MemberOutlook, short_topic_names,
 };
 pub(crate) use drawbacks::Drawbacks;
-pub(crate) use holding::HeldPlan;
+pub(crate) use holding::{HeldPlan, PlanMemory};
 pub(crate) use lazy::{PlanOrigin, PlanSettings, PlannedGroup, prepare};
 #[cfg(test)]
 pub(crate) use options::change::ChangeObstacle;

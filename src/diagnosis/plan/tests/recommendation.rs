@@ -35,13 +35,13 @@ fn a_group_that_follows_a_plan_needs_a_new_one_for_more_members() {
 
 /// The plan and the recommendation after each of these polls, which are 15 s apart.
 fn held(polls: impl Iterator<Item = Basis>) -> Vec<OptionSearchResult> {
-    let mut figures = None;
+    let mut memory = PlanMemory::default();
     let after = |(poll, basis): (i64, Basis)| {
         let metrics = Some(basis.now(&[]).metrics);
         let basis = Arc::new(basis);
         let at = At(15_000 * poll);
-        figures = Some(HeldPlan::keep_or_renew(figures.take(), &basis, &Arc::default(), terms(Program::JAVA), at));
-        let lazy_plan = LazyPlan::from_held(Question::default(), figures.clone());
+        let held = memory.keep_or_renew(&basis, &Arc::default(), terms(Program::JAVA), at);
+        let lazy_plan = LazyPlan::from_held(Question::default(), Some(held));
         let mut group = GroupView::named("g");
         group.metrics = metrics;
         group.basis = Some(basis);
