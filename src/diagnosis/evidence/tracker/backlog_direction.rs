@@ -246,7 +246,7 @@ impl PartitionReading<'_> {
     pub(super) fn interpolated_time_lag(&self, now: At) -> Option<Duration> {
         let TimeLag::MoreThan(bound) = self.time_lag else { return None };
         self.lag.records()?;
-        let age = now.since(self.log.write_time_of(self.committed_offset?)?.estimate);
+        let age = now.since(self.commit_write_time?.estimate);
         // A few seconds more or less matter to nobody.
         (age > bound + AGE_MARGIN).then_some(age)
     }
@@ -260,11 +260,7 @@ impl PartitionReading<'_> {
     /// log end that are far apart.
     pub(super) fn is_late_by_interpolation(&self, context: &PollContext<'_>) -> bool {
         let (group, limit) = (context.poll, context.poll.thresholds.time_lag);
-        let written = if group.is_history_replay {
-            self.committed_offset.and_then(|offset| self.log.write_time_of(offset))
-        } else {
-            None
-        };
+        let written = self.commit_write_time.filter(|_| group.is_history_replay);
         matches!(self.time_lag, TimeLag::Known { time, .. } if time > limit)
             && written.is_some_and(|written| written.time_lag(group.now, group.max_fresh_age).at_least() <= Some(limit))
     }

@@ -101,9 +101,8 @@ fn has_blocked_handler(reading: &PartitionReading<'_>, owner: &ConsumerState<'_>
         return false;
     }
     let Some(NewestConsumedWriteTime::Known(read_elsewhere)) = owner.newest_consumed_write_time else { return false };
-    let oldest_unread = reading.committed_offset.and_then(|offset| reading.log.write_time_of(offset));
     reading.time_lag.at_least() > Some(stalled_for + AGE_MARGIN)
-        && oldest_unread.is_some_and(|written| written.earliest <= Some(read_elsewhere))
+        && reading.commit_write_time.is_some_and(|written| written.earliest <= Some(read_elsewhere))
 }
 
 /// How long a commit has stood still, and what the partition's owner did meanwhile.

@@ -54,7 +54,7 @@ impl StartPosition {
         created: Option<At>,
     ) -> Self {
         let is_before_group = |reading: &PartitionReading<'_>| {
-            let written = created.and(reading.committed_offset).and_then(|offset| reading.log.write_time_of(offset));
+            let written = created.and(reading.commit_write_time);
             written.is_some_and(|written| Some(written.latest) <= created)
         };
         if owned.iter().any(|reading| reading.began_near_log_start || is_before_group(reading)) {

@@ -13,7 +13,7 @@ use crate::diagnosis::evidence::learned::{LearnedBehavior, RaisedLimit, Wait, Wa
 pub(super) fn open_wait(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> Option<Wait> {
     reading.track.lagging_or_unassigned_state.open_wait.or_else(|| {
         let (wait, last_read) = context.wait_open_before_restart?;
-        let written = reading.log.write_time_of(reading.committed_offset?)?;
+        let written = reading.commit_write_time?;
         (written.earliest < Some(last_read)).then_some(wait)
     })
 }

@@ -370,9 +370,7 @@ impl PartitionReading<'_> {
 
     /// Whether the partition's oldest unread record is older than all samples of its log.
     pub(super) fn commit_predates_log_history(&self) -> bool {
-        self.committed_offset
-            .and_then(|offset| self.log.write_time_of(offset))
-            .is_some_and(|written| written.earliest.is_none())
+        self.commit_write_time.is_some_and(|written| written.earliest.is_none())
     }
 
     /// Whether the partition's lag is too old or too large to be explained by even the longest commit interval.

@@ -57,8 +57,9 @@ impl PartitionTrack {
             return None;
         }
         let time = commit_time(commit, stalled_for, context)?;
+        let first_write_time = log.write_time_of(from);
         let written =
-            if has_moved_before { None } else { log.write_time_of(from).filter(|written| written.earliest.is_some()) };
+            if has_moved_before { None } else { first_write_time.filter(|written| written.earliest.is_some()) };
         let waited = written.map(|written| time.at.since(written.estimate));
         // A pause that lagtop has watched in full is measured like every later one, or it would excuse more than they
         // do. Before a partition's first commit, no standstill is counted.
@@ -71,6 +72,7 @@ impl PartitionTrack {
         Some(CommitAdvance {
             time,
             previous_offset: from,
+            first_write_time,
             preceding_commit_pause: pause,
             is_pause_fully_observed,
             has_moved_before,

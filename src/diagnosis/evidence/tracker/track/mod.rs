@@ -16,7 +16,7 @@ mod trouble;
 use std::time::Duration;
 
 use super::{Away, PartitionPoll, PollContext, Rewound, Skip};
-use crate::diagnosis::evidence::logs::history::TopicTag;
+use crate::diagnosis::evidence::logs::history::{RecordWriteTime, TopicTag};
 use crate::diagnosis::evidence::progress::CommitTime;
 use crate::diagnosis::evidence::{LogHistory, PartitionFacts, PartitionLag, Reset, TimeLag};
 use crate::diagnosis::rebalances::membership;
@@ -79,6 +79,8 @@ pub(super) struct PartitionReading<'a> {
     pub lag_may_be_transaction_marker: bool,
     /// The group's committed offset in this partition; `None` unless the lag is known.
     pub committed_offset: Option<i64>,
+    /// When the record at that offset was written; `None` if the log has not reached it.
+    pub commit_write_time: Option<RecordWriteTime>,
     pub time_lag: TimeLag,
     /// The number of records that are known to wait in a partition without a commit.
     pub unread_records_without_commit: u64,
@@ -113,6 +115,8 @@ pub(super) struct CommitAdvance {
     pub time: CommitTime,
     /// The offset that the commit advanced from.
     previous_offset: i64,
+    /// When the first record that it covers was written.
+    first_write_time: Option<RecordWriteTime>,
     /// How long records waited for this commit.
     pub preceding_commit_pause: Duration,
     /// Whether lagtop knows the whole time that records waited for this commit, as opposed to only the part since it
@@ -231,6 +235,11 @@ impl PartitionTrack {
             anomalies.last_outage =
                 anomalies.last_outage.filter(|(ended, _)| is_recent(*ended, group.history_retention));
         });
+        let committed_offset = lag.records().and(offset);
+        let commit_write_time = match committed_offset {
+            Some(_) if waits && oldest == committed_offset => written,
+            offset => offset.and_then(|offset| log.write_time_of(offset)),
+        };
         PartitionReading {
             index,
             poll,
@@ -239,7 +248,8 @@ impl PartitionTrack {
             delayed_lag_measurement: measured
                 .map(|measured| (measured.log_end_read_at, measured.consumer_offset != facts.consumer_offset())),
             lag_may_be_transaction_marker: control_record,
-            committed_offset: if lag.records().is_some() { offset } else { None },
+            committed_offset,
+            commit_write_time,
             time_lag,
             unread_records_without_commit: uncommitted,
             oldest_unread_record_age: if control_record {
@@ -492,9 +502,7 @@ impl PartitionReading<'_> {
     /// A lower bound on the age, at commit time, of the oldest record that this poll's commit covered; zero if unknown.
     pub(super) fn age_of_first_committed_record(&self) -> Duration {
         let advance = self.commit_advance.filter(|advance| advance.time.commits_since_last_seen <= 1);
-        advance
-            .and_then(|advance| Some(advance.time.at.since(self.log.write_time_of(advance.previous_offset)?.latest)))
-            .unwrap_or_default()
+        advance.and_then(|advance| Some(advance.time.at.since(advance.first_write_time?.latest))).unwrap_or_default()
     }
 
     /// How many of the unread records were produced in the period of length `span` that began with the last commit.

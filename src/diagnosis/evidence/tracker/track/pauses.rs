@@ -61,12 +61,12 @@ impl PartitionReading<'_> {
         let since_commit = group.now.since(advance.time.at);
         track.time_lag_seconds_after_commit = match (self.time_lag, self.oldest_unread_record_age) {
             (TimeLag::None, _) => Some(0.0),
-            (_, Some(age)) if self.log.write_time_of(self.committed_offset?)?.earliest.is_some() => {
+            (_, Some(age)) if self.commit_write_time?.earliest.is_some() => {
                 Some(age.time.saturating_sub(since_commit).as_secs_f32())
             }
             _ => self.lag_may_be_transaction_marker.then_some(0.0),
         };
-        if let Some(written) = self.log.write_time_of(advance.previous_offset) {
+        if let Some(written) = advance.first_write_time {
             // A moment of the past has many commits. The last of them shows the wait.
             let covers_several_commits = advance.time.commits_since_last_seen > 1;
             let wait = match self.oldest_unread_record_age {
