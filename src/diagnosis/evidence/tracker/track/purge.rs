@@ -51,7 +51,9 @@ mod tests {
     fn a_start_that_creeps_up_on_a_stopped_commit_is_no_purge() {
         let is_purge = |steps: &[(i64, i64, bool)]| {
             let mut evidence = PurgeEvidence::default();
-            steps.iter().for_each(|(start, commit, moved)| evidence.observe(Some(*start), Some(*commit), *moved, 10.0));
+            for (start, commit, moved) in steps {
+                evidence.observe(Some(*start), Some(*commit), *moved, 10.0);
+            }
             evidence.log_start_follows_commit()
         };
         assert!(is_purge(&[(0, 300, true), (300, 600, true), (600, 600, false)]));
