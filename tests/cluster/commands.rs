@@ -66,8 +66,9 @@ impl World {
     /// Runs what a snapshot advises for a group whose commit in partition 0 is past the end.
     fn follow_advice(&self, id: &str) {
         let report = snapshot(self.bootstrap.raw(), &["-c", self.login.file.raw(), "-g", id]);
-        let advice = &group(&report, id)["advice"][0];
-        assert_eq!(advice["remedy"], "past_end", "{report:#}");
+        // On a slow machine, the group has been stopped for a minute by now, and that advice comes first.
+        let mut all = group(&report, id)["advice"].as_array().into_iter().flatten();
+        let advice = all.find(|advice| advice["remedy"] == "past_end").unwrap_or_else(|| panic!("{report:#}"));
         self.run(advice["command"].as_str().map(str::to_owned));
     }
 

@@ -277,7 +277,8 @@ fn the_deadline_is_never_later_than_the_first_loss_and_a_sample_names_its_acl() 
         let asked_at = Instant::now();
         let values = samples(&exporter.scrape());
         let (_, seconds) = values.iter().find(|(name, _)| name.starts_with("lagtop_group_time_to_loss_seconds"))?;
-        Some(asked_at + Duration::try_from_secs_f64(*seconds).ok()?)
+        // +Inf would be later than any loss.
+        Some(asked_at + Duration::from_secs_f64(seconds.min(86_400.0)))
     };
     // The group keeps up until retention has deleted its first segments, and then stops.
     let (mut commit, mut deadlines) = (0, [Vec::new(), Vec::new()]);
@@ -294,11 +295,12 @@ fn the_deadline_is_never_later_than_the_first_loss_and_a_sample_names_its_acl() 
         Err(format!("the log starts at {start}, and the commit is {commit}"))
     });
     let lost_at = Instant::now();
+    // Without the topic's settings, lagtop may have seen too few deletions for a bound. The metric is then left out.
+    assert!(!deadlines[0].is_empty());
     for (user, deadlines) in ["configs", "describe"].iter().zip(deadlines) {
-        let latest = deadlines.iter().max().unwrap();
-        assert!(*latest <= lost_at + POLL, "{user}: {:?} late", *latest - lost_at);
-        let first = lost_at.saturating_duration_since(deadlines[0]);
-        println!("{user}: the first of {} deadlines was {first:.1?} early", deadlines.len());
+        for deadline in deadlines {
+            assert!(deadline <= lost_at + POLL, "{user}: {:?} late", deadline - lost_at);
+        }
     }
 
     let probe = ["snapshot", "-b", &kafka.bootstrap_of("SASL"), "--probe-keys"];
