@@ -22,8 +22,7 @@ pub(crate) use packing::Demand;
 use packing::{Instance, NOBODY, Requirements};
 use parts::Part;
 use search::Best;
-use search::FEW_MOVES;
-pub(crate) use search::{Outcome, USABLE};
+pub(crate) use search::{FEW_MOVES, Outcome, USABLE};
 
 /// A plan that also holds under even traffic may take this many times as long as the quickest one.
 const LASTING_SLOWDOWN: f64 = 2.0;

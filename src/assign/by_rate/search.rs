@@ -17,7 +17,7 @@ const MAX_LAST_TRIES: usize = 16;
 const IDLE_STEPS: usize = 400;
 const MAX_IDLE_STEPS: usize = 30_000;
 /// The most moves for which it is worth trying to do without one more.
-pub(super) const FEW_MOVES: usize = 16;
+pub(crate) const FEW_MOVES: usize = 16;
 
 /// What the best assignment achieves, the best first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

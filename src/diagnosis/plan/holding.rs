@@ -5,33 +5,48 @@
 //! Only the group's polls decide which figures are held, and holding them runs no assignor. So the result does not
 //! depend on when a screen asks for it.
 
-use std::mem::take;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::{OptionRatingSettings, OptionSearchResult};
-use crate::diagnosis::forecast::Basis;
+use super::solver::Solver;
+use super::{OptionRatingSettings, OptionSearchResult, Question};
+use crate::assign::{Assignment, Assignor};
 use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
+use crate::diagnosis::forecast::{Basis, Pace};
 use crate::diagnosis::plan::options::pools::consume_rate_to_drain_within;
 use crate::diagnosis::plan::options::review::SearchResultWithForecasts;
 use crate::model::At;
 
 /// How often the rates are compared with the held ones. Each comparison gives noise a chance to replace them.
 const COMPARISON_INTERVAL: Duration = Duration::from_secs(15);
+const SAMPLE_INTERVAL: Duration = Duration::from_secs(30);
 const MAX_HOLD_TIME: Duration = Duration::from_secs(300);
 /// A plan is recomputed once a member capacity, a required consume rate or a partition's speed limit has changed by
 /// more than this fraction.
 const RELATIVE_RATE_CHANGE_TO_REPLAN: f64 = 0.15;
 
 /// A group's members, lags, rates and partition speed limits in one poll, with the search for its options.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct HeldPlan {
     basis: Arc<Basis>,
     speed_limits: Arc<[PartitionSpeedLimit]>,
     polled_at: At,
     pub(in crate::diagnosis::plan) rating_settings: OptionRatingSettings,
     /// Runs on first use.
-    search: OnceLock<Arc<OptionSearchResult>>,
+    search: Arc<OnceLock<Arc<OptionSearchResult>>>,
+    /// Oldest first.
+    samples: Vec<Arc<RateSample>>,
+}
+
+/// The rates and backlogs of a later poll. Two cases need them. A plan that is renewed from one poll with a low input
+/// recommends what the next polls refute, back and forth. And as backlogs shift, a move of the plan can come to slow the
+/// drain, although the plan still works.
+#[derive(Debug)]
+struct RateSample {
+    pace: Pace,
+    at: At,
+    /// The held plan without the moves that this sample, or an earlier one, showed to be needless.
+    simplified_plan: OnceLock<Assignment>,
 }
 
 /// What a group remembers for its plans.
@@ -39,8 +54,6 @@ pub(crate) struct HeldPlan {
 pub(crate) struct PlanMemory {
     held: Option<Arc<HeldPlan>>,
     compared_at: At,
-    /// Of the comparisons since the held poll.
-    inputs: InputSums,
 }
 
 impl PlanMemory {
@@ -50,9 +63,7 @@ impl PlanMemory {
 
     /// Takes in a poll that cannot be planned by rates.
     pub(super) fn forget_if_expired(&mut self, now: At) {
-        if self.held.as_ref().is_some_and(|held| now.since(held.polled_at) >= MAX_HOLD_TIME) {
-            *self = Self::default();
-        }
+        self.held.take_if(|held| now.since(held.polled_at) >= MAX_HOLD_TIME);
     }
 
     /// Takes in a poll that has found `basis` and `limits`, and returns what to plan from.
@@ -73,15 +84,14 @@ impl PlanMemory {
             self.compared_at = now;
         }
         let plan_from = |basis, polled_at| {
-            let speed_limits = Arc::clone(limits);
-            Arc::new(HeldPlan { basis, speed_limits, polled_at, rating_settings, search: OnceLock::new() })
+            let (speed_limits, search) = (Arc::clone(limits), Arc::default());
+            Arc::new(HeldPlan { basis, speed_limits, polled_at, rating_settings, search, samples: Vec::new() })
         };
-        let held = match held {
+        let mut held = match held {
             Some(held) if !is_comparison_due => held,
             Some(held) if held.basis.has_similar_rates_to(basis, rating_settings.drain_within) => {
-                self.inputs.add(basis);
                 if now.since(held.polled_at) >= MAX_HOLD_TIME {
-                    plan_from(take(&mut self.inputs).as_mean_in(basis).into(), now)
+                    plan_from(basis.with_mean_write_rates(&held.samples).into(), now)
                 } else if are_limits_similar(&held.speed_limits, limits) {
                     held
                 } else {
@@ -89,37 +99,13 @@ impl PlanMemory {
                     plan_from(Arc::clone(&held.basis), held.polled_at)
                 }
             }
-            _ => {
-                self.inputs = InputSums::default();
-                plan_from(Arc::clone(basis), now)
-            }
+            _ => plan_from(Arc::clone(basis), now),
         };
-        Arc::clone(self.held.insert(held))
-    }
-}
-
-/// Each partition's input, summed over some polls. Held from one poll with a low input, a plan would recommend what the
-/// next ones refute, back and forth for five minutes.
-#[derive(Debug, Clone, Default)]
-struct InputSums {
-    by_partition: Vec<f64>,
-    polls: u32,
-}
-
-impl InputSums {
-    fn add(&mut self, basis: &Basis) {
-        let inputs = || basis.pace.written.iter().flatten();
-        self.by_partition.resize(inputs().count(), 0.0);
-        self.by_partition.iter_mut().zip(inputs()).for_each(|(sum, input)| *sum += input.unwrap_or(0.0));
-        self.polls += 1;
-    }
-
-    fn as_mean_in(&self, basis: &Basis) -> Basis {
-        let mut mean = basis.clone();
-        for (input, sum) in mean.pace.written.iter_mut().flatten().zip(&self.by_partition) {
-            *input = input.and(Some(sum / f64::from(self.polls)));
+        if now.since(held.samples.last().map_or(held.polled_at, |last| last.at)) >= SAMPLE_INTERVAL {
+            let sample = RateSample { pace: basis.pace.clone(), at: now, simplified_plan: OnceLock::new() };
+            Arc::make_mut(&mut held).samples.push(Arc::new(sample));
         }
-        mean
+        Arc::clone(self.held.insert(held))
     }
 }
 
@@ -132,11 +118,27 @@ impl HeldPlan {
             options: newest.forecast_options(&search_result, settings),
             search_result,
         };
-        let mut found = forecast(Arc::clone(self.search.get_or_init(|| search_on(&self.basis))));
+        let search = self.search.get_or_init(|| search_on(&self.basis));
+        let simplified = self.simplified_plan(search).map(|plan| Arc::new(search.with_plan(plan)));
+        let mut found = forecast(simplified.unwrap_or_else(|| Arc::clone(search)));
         if !found.is_recommendation_valid(newest, settings.drain_within) {
             found = forecast(search_on(newest));
         }
         SearchResultWithForecasts { options: found.options.with_approximate_flags(newest, settings.program), ..found }
+    }
+
+    /// The plan of the `search`, if it is better without some of its moves. A move that one sample drops stays dropped, so
+    /// that noise cannot make the plan flicker.
+    fn simplified_plan(&self, search: &OptionSearchResult) -> Option<&Assignment> {
+        let original = search.lag_balanced_assignment(&Question::of(Assignor::LagBalanced))?;
+        let mut latest = None;
+        for sample in &self.samples {
+            latest = Some(sample.simplified_plan.get_or_init(|| {
+                let basis = Basis { pace: sample.pace.clone(), ..Basis::clone(&self.basis) };
+                Solver::new(&basis, Some(search)).without_needless_moves(latest.unwrap_or(&original).clone())
+            }));
+        }
+        latest.filter(|plan| **plan != original)
     }
 }
 
@@ -150,6 +152,19 @@ fn are_limits_similar(before: &[PartitionSpeedLimit], now: &[PartitionSpeedLimit
 }
 
 impl Basis {
+    /// A copy in which each partition's input is averaged with its input in the `samples`.
+    fn with_mean_write_rates(&self, samples: &[Arc<RateSample>]) -> Self {
+        let mut mean = self.clone();
+        for (polls, sample) in (2..).zip(samples) {
+            for pair in mean.pace.written.iter_mut().flatten().zip(sample.pace.written.iter().flatten()) {
+                if let (Some(mean), Some(rate)) = pair {
+                    *mean += (rate - *mean) / f64::from(polls);
+                }
+            }
+        }
+        mean
+    }
+
     /// Whether both snapshots of the group can be planned by rates, and differ in little but their backlogs.
     pub(crate) fn is_planned_like(&self, other: &Self) -> bool {
         self.can_plan_by_rates()

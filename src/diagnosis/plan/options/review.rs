@@ -113,6 +113,15 @@ impl OptionSearchResult {
         Some(basis.to_planned_change(self.fix_if_partitions_are_unlimited?))
     }
 
+    /// A copy of this search result with another lag-balanced plan for the present members.
+    pub(in crate::diagnosis::plan) fn with_plan(&self, plan: &Assignment) -> Self {
+        let mut copy = self.clone();
+        for (_, members) in copy.plans.iter_mut().filter(|(more_members, _)| *more_members == 0) {
+            members.clone_from(&plan.members);
+        }
+        copy
+    }
+
     /// Runs `assignor` on the group with the new members in `growth`, and caches the assignment.
     fn add_assignment(&mut self, solver: &Solver<'_>, assignor: Assignor, growth: Vec<SubscriptionScaleOut>) {
         let choice = AssignorAndScaleOut { assignor, more_members: added_members(&growth) };

@@ -1,6 +1,7 @@
 //! [`Solver`] runs an assignor on a group with the changes of a [`Question`], and forecasts when the lag would be gone.
 
 pub(super) mod join_order;
+mod needless_moves;
 mod own_limits;
 
 use std::borrow::Cow;
