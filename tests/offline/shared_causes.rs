@@ -124,14 +124,21 @@ fn independent_faults_have_none() {
 
 #[test]
 #[ignore = "long: replays whole recordings"]
-fn a_selected_group_is_the_same_as_among_all() {
+fn a_selected_group_has_its_verdict_among_all_but_no_cause_that_only_others_show() {
     let groups = |flags: &[&str]| {
         let snapshot = on_faults("snapshot", &[&["--at", "04:59:30", "--format", "json"], flags].concat()).json();
         snapshot["groups"].as_array().unwrap().clone()
     };
     let all = groups(&[]);
-    for severity in ["critical", "ok"] {
+    let among_all_and_alone = |severity: &str| {
         let group = all.iter().find(|group| group["severity"] == severity).unwrap();
-        assert_eq!(groups(&["-g", group["group"].as_str().unwrap()]), std::slice::from_ref(group));
+        (group, groups(&["-g", group["group"].as_str().unwrap()]))
+    };
+    let (healthy, alone) = among_all_and_alone("ok");
+    assert_eq!(alone, std::slice::from_ref(healthy));
+    let (critical, alone) = among_all_and_alone("critical");
+    for field in ["verdict", "severity", "lag", "time_lag", "reasons"] {
+        assert!(!critical[field].is_null() && alone[0][field] == critical[field], "{field}");
     }
+    assert_eq!([critical, &alone[0]].map(|group| group["advice"][0]["remedy"] == "shared_cause"), [true, false]);
 }
