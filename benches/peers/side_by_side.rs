@@ -7,7 +7,7 @@ use super::support::{Cluster, Proxy, run};
 use super::watcher::{self, Watcher};
 use super::{Arguments, INTERVAL, latency, process};
 
-/// The ways to run lagtop, by the name that `--ways` takes. Without flags, lagtop polls every 2 s and reads the log.
+/// The ways to run lagtop, by the name that `--ways` takes. Without flags, lagtop chooses its interval and reads the log.
 pub(crate) const WAYS: [(&str, &[&str]); 4] = [
     ("log-off", &["-i", "5s", "--coordinator-log", "off"]),
     ("log-on", &["-i", "5s"]),
