@@ -70,7 +70,8 @@ fn a_reset_and_a_start_while_the_exporter_is_down_reach_the_metrics_of_the_alert
     drop(members);
     exporter.wait_for(r#"lagtop_group_members{group="losses-restart"}"#, 0);
     kafka.produce(id, 0, 900);
-    exporter.wait_for(r#"lagtop_group_verdict{group="losses-restart",verdict="STOPPED"}"#, 1);
+    // Until its records are late, the group looks like a job between two runs, whose next commit is no reset.
+    exporter.wait_for(r#"lagtop_group_severity{group="losses-restart",severity="critical"}"#, 1);
     kill_process(Pid::from_child(&exporter.process), Signal::TERM).unwrap();
     exporter.process.wait().unwrap();
     kafka.alter_offsets(id, &[(id, 0, 910)]);
