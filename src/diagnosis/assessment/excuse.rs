@@ -143,8 +143,10 @@ pub(super) fn excuses_without_forecast(group: &ObservedGroup, row: &PartitionVie
     // An excuse for something that has lasted `so_far`, and may last `at_most`.
     let lasting = |excuse, so_far, at_most| ExcuseWithDeadline::until(excuse, now.minus(so_far).plus(at_most));
     let mut candidate_excuses = Vec::new();
-    if is_blocked_by_open_transaction(row) {
-        let open_for = row.open_transaction_age.at_least().unwrap_or_default();
+    // A transaction that is only known to be some minutes old may have been open for hours.
+    if is_blocked_by_open_transaction(row)
+        && let Some(open_for) = row.open_transaction_age.known()
+    {
         candidate_excuses.push(lasting(LatenessExcuse::Transaction, open_for, LONG_TRANSACTION.max(given)));
     }
     if signs.record_found && row.lag.records() == Some(1) && row.owner.is_some() {

@@ -120,6 +120,20 @@ fn an_open_transaction_is_not_the_consumers_fault() {
 }
 
 #[test]
+fn only_a_transaction_of_known_age_excuses_late_records() {
+    let severity = |began_in_sight: bool| {
+        let mut scene = Scene::new(&[&[0]]);
+        scene.stable = Some(vec![1000]);
+        if began_in_sight {
+            scene.for_seconds(20, |_, _| {});
+        }
+        scene.ends = vec![1500];
+        scene.for_seconds(120, |_, _| {}).judgement.severity
+    };
+    assert_eq!([true, false].map(severity), [Severity::Note, Severity::Warn]);
+}
+
+#[test]
 fn a_transaction_that_blocks_for_a_quarter_of_an_hour_is_critical() {
     for read_committed in [false, true] {
         let mut scene = Scene::new(&[&[0]]);
