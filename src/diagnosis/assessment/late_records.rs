@@ -8,9 +8,7 @@ use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
 use super::{AssessmentContext, AssessmentMemory};
 use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryEvent, RecoveryPoll};
-use crate::diagnosis::evidence::{
-    AgeTrend, CatchUpForecast, ObservedGroup, PartitionLag, PartitionView, TimeLag, is_retry_topic,
-};
+use crate::diagnosis::evidence::{AgeTrend, CatchUpForecast, ObservedGroup, PartitionView, TimeLag, is_retry_topic};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::NEGLIGIBLE_LAG;
 use crate::diagnosis::verdict::incident::Incidents;
@@ -49,11 +47,7 @@ pub(super) struct LateRecords {
 impl LateRecords {
     pub(super) fn of(group: &JudgedGroup<'_>, was_seen_on_time: bool, has_paged: bool, now: At) -> Self {
         let is_due = |topic| was_seen_on_time && !is_retry_topic(topic);
-        let is_unread = |row: &PartitionView| {
-            !row.denied
-                && matches!(row.lag, PartitionLag::Unknown | PartitionLag::Stale { .. } | PartitionLag::NoLeader)
-        };
-        let is_complete = group.progress_read && !group.partitions.iter().any(is_unread);
+        let is_complete = group.progress_read && !group.partitions.iter().any(PartitionView::has_failed_read);
         let mut late = Self { partitions: Vec::new(), due_age: None, age: TimeLag::None, records: 0, is_complete };
         for (index, row) in group.rows().enumerate() {
             if !has_work(group, row) {

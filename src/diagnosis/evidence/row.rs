@@ -70,6 +70,11 @@ impl PartitionView {
         Some(self.lag.records()?.saturating_sub(self.rates.since_commit))
     }
 
+    /// Whether lagtop may read the partition, but has no current lag for it.
+    pub(crate) fn has_failed_read(&self) -> bool {
+        !self.denied && matches!(self.lag, PartitionLag::Stale { .. } | PartitionLag::NoLeader | PartitionLag::Unknown)
+    }
+
     /// How many records retention can delete before it reaches the committed offset.
     pub(crate) fn to_log_start(&self) -> Option<u64> {
         u64::try_from(self.commit?.checked_sub(self.start?)?).ok()

@@ -26,7 +26,7 @@ const MAX_GAPS: usize = 32;
 /// The floor looks back this far. Within it, no sample is dropped that would leave a step beyond [`MAX_DETAILED_STEP`].
 pub(crate) const DETAILED_SPAN: Duration = Duration::from_mins(11);
 pub(crate) const MAX_DETAILED_STEP: Duration = Duration::from_secs(20);
-/// Partitions drop out while their broker is away. After this time, the flow begins anew without them.
+/// Partitions drop out while their broker is away. After this time, the history goes on without them.
 const MAX_WAIT_FOR_PARTITIONS: Duration = Duration::from_secs(300);
 
 /// The highest age and number of the records that a group was meant to read, in some time.
@@ -95,9 +95,7 @@ impl HistoryPoll {
         let mut poll = Self { at, lag: lag?.try_into().ok()?, skipped_records, ..Self::default() };
         let mut has_overdue_lag = false;
         for row in partitions {
-            let is_unread =
-                matches!(row.lag, PartitionLag::Stale { .. } | PartitionLag::NoLeader | PartitionLag::Unknown);
-            poll.unread_partitions += usize::from(is_unread && !row.denied);
+            poll.unread_partitions += usize::from(row.has_failed_read());
             poll.commit_sum = poll.commit_sum.wrapping_add(row.commit.unwrap_or(0));
             poll.rewound_at = poll.rewound_at.max(row.signs.rewound.map(|rewound| rewound.at));
             poll.awaits_commit |= row.rates.awaits_commit;
@@ -139,7 +137,8 @@ impl BacklogHistory {
     pub(crate) fn record(&mut self, poll: &HistoryPoll, max_step: Duration, keep: Duration) {
         self.rewound_at = self.rewound_at.max(poll.rewound_at);
         // A sum over fewer partitions would look like a fall of the lag.
-        if poll.unread_partitions > self.unread_partitions && !self.samples.is_empty() {
+        let may_still_return = |last: &Sample| poll.at.since(last.at) < MAX_WAIT_FOR_PARTITIONS;
+        if poll.unread_partitions > self.unread_partitions && self.samples.last().is_some_and(may_still_return) {
             return;
         }
         self.unread_partitions = poll.unread_partitions;

@@ -41,6 +41,13 @@ fn a_sum_over_fewer_partitions_is_no_fall_of_the_lag() {
 }
 
 #[test]
+fn the_flow_begins_anew_without_a_partition_that_stays_unread() {
+    let whole = HistoryPoll { summed_partitions: 2, ..poll(0, 900) };
+    let partial = |second| HistoryPoll { unread_partitions: 1, ..poll(second, 400) };
+    assert_eq!(seconds_in_flow(&history_of([whole, partial(290), partial(300), partial(310)])), [300, 310]);
+}
+
+#[test]
 fn a_sink_counts_for_the_flow_only_when_it_commits() {
     let sink = |second: i64| HistoryPoll { awaits_commit: true, commit_sum: 1 + second / 10, ..poll(second, 0) };
     let history = history_of((0..=20).step_by(2).map(sink));
