@@ -4,6 +4,11 @@
 //!
 //! For example, a member has 6,000 records to read and gains 20 a second. If its rates then become unclear, it stays
 //! recovering for as long as it has gained at least half of that: 5,400 records may be left after a minute.
+//!
+//! The group's history cannot take this over, because it has only the total lag. The total falls while a member gains
+//! on its cheap partitions and a costly one falls behind, which would be a false OK: see
+//! `a_total_that_falls_does_not_excuse_a_partition_that_has_not_gained`. And the total stands still during each slow
+//! batch, so a cured group would fall back to LAGGING again and again.
 
 use std::time::Duration;
 
