@@ -67,9 +67,7 @@ pub(crate) fn hidden_by_acls(
         return None;
     }
     let none = group.commits.iter().all(CommitTable::is_empty);
-    // Whatever was denied, it shows that ACLs apply to lagtop.
-    let more = cluster_state.cluster.as_ref().is_some_and(|cluster| cluster.hides_topics)
-        || cluster_state.problems.iter().flatten().any(Problem::is_access_gap);
+    let more = cluster_state.cluster.as_ref().is_some_and(|cluster| cluster.hides_topics);
     none.then_some(Hidden::Commits).or(more.then_some(Hidden::More))
 }
 
@@ -157,9 +155,8 @@ mod tests {
             let other = Problem { scope: Scope::Cluster, missing, remedy: Some(remedy.to_owned()), ..problem.clone() };
             of(Evidence::Admin, &["t"], &[], &Snapshot { problems: Some(vec![other]), ..rights(false) }, &[])
         };
-        assert_eq!(beside(Missing::CoordinatorLog, "needs READ and DESCRIBE on topic"), Some(Hidden::More));
-        assert_eq!(beside(Missing::TopicConfigs, "needs DESCRIBE_CONFIGS on the topics"), Some(Hidden::More));
-        assert_eq!(beside(Missing::CoordinatorLog, "select fewer groups"), None);
+        assert_eq!(beside(Missing::CoordinatorLog, "needs READ on topic"), None);
+        assert_eq!(beside(Missing::TopicConfigs, "needs DESCRIBE_CONFIGS on the topics"), None);
         assert_eq!(of(Evidence::Admin, &["t"], &["t"], &rights(false), &[problem]), Some(Hidden::Group));
     }
 }
