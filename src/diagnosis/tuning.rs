@@ -114,8 +114,9 @@ pub(crate) const USUAL_WAIT_TOLERANCE_FACTOR: f64 = 1.5;
 /// The highest record age that a learned wait can excuse while consumers are running. Only the user's own limit can
 /// excuse older records.
 pub(crate) const MAX_EXCUSED_BACKLOG_AGE: Duration = seconds(1800);
-/// How long lagtop remembers a wait or a commit pause that it has learned. Traffic and schedules repeat each week.
-pub(crate) const LEARNED_WAIT_RETENTION: Duration = seconds(7 * 24 * 3600);
+/// How long lagtop remembers a wait or a commit pause that it has learned. Traffic and schedules repeat each week,
+/// and it takes two weekends to excuse the third.
+pub(crate) const LEARNED_WAIT_RETENTION: Duration = seconds(15 * 24 * 3600);
 /// A group that commits on time for this long is a service, and no job that is on time only at the end of its run.
 pub(crate) const MIN_SERVICE_TIME: Duration = seconds(900);
 /// A consumer will surely meet its own limit in time if it needs less than this share of its throughput. Only then does

@@ -11,7 +11,8 @@
 //! - Regular runs do not count while the last one has left records unread that were waiting when it began, because a
 //!   restart loop is as regular as a job.
 //! - A late backlog that keeps growing is at least a warning.
-//! - A group that has run as a service keeps only its daily rest, so its third outage pages like the first.
+//! - A group that has run as a service keeps only its daily rest and punctual absences, so its third outage pages like
+//!   the first.
 
 mod rest;
 pub(crate) mod saved;
@@ -101,7 +102,7 @@ impl LearnedBehavior {
         self.usual_commit_pause = None;
     }
 
-    /// Forgets the usual commit pause and the past periods of high lag once they are a week old.
+    /// Forgets the usual commit pause and the past periods of high lag once they are 15 days old.
     pub(super) fn forget_expired_observations(&mut self, now: Wall) {
         self.usual_commit_pause.take_if(|rhythm| now.since(rhythm.last_confirmed_at) > LEARNED_WAIT_RETENTION);
         self.waits.forget_expired_waits(now);

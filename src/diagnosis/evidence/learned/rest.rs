@@ -1,9 +1,9 @@
 //! A daily rest: an absence or a pause that recurs at one time of day, in a service, or in a job whose cycle is far
-//! shorter. A rest excuses only those hours.
+//! shorter. A rest excuses only those hours. One that is longer than a day, such as a weekend, recurs each week.
 
 use std::time::Duration;
 
-use super::waits::{DAY, PastWait, WaitKind};
+use super::waits::{PastWait, WaitKind};
 use crate::model::Wall;
 
 /// A downtime that recurs daily, such as the nights of a job, inferred from two long waits at the same time of day.
@@ -30,9 +30,10 @@ impl DailyDowntime {
     /// An hourly job is off from 22:00 to 06:00, and its usual limit is 90 min. A record produced at 20:30 or later may
     /// wait until 07:30. A record produced at noon gets no extra time, even if it is still unread at night.
     pub(crate) fn consume_deadline_for_record(self, written: Wall) -> Option<Wall> {
+        let cycle = self.waits[0].cycle().min(self.waits[1].cycle());
         let [first, second] = self.waits.map(|wait| {
             let opens = wait.began.minus(self.tolerance);
-            let since_opening = written.0.saturating_sub(opens.0).rem_euclid(DAY.as_millis() as i64);
+            let since_opening = written.0.saturating_sub(opens.0).rem_euclid(cycle.as_millis() as i64);
             let remaining = wait.ended.since(opens).checked_sub(Duration::from_millis(since_opening as u64))?;
             Some(written.plus(remaining).plus(self.tolerance))
         });

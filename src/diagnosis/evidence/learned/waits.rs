@@ -1,6 +1,6 @@
-//! The waits that a group has recovered from within a week. The second highest wait of each kind counts as usual,
+//! The waits that a group has recovered from within 15 days. The second highest wait of each kind counts as usual,
 //! unless the group is a job whose schedule that wait does not fit. Then the wait is an outage, or a [`DailyDowntime`]. The
-//! same goes for every absence and pause after which the group has run as a service.
+//! same goes for every absence and pause after which the group has run as a service, unless such runs are punctual.
 
 use std::time::Duration;
 
@@ -32,7 +32,10 @@ const MIN_ON_TIME_RUNS_TO_BE_SERVICE: u32 = 5;
 /// A group that consumes new records on time this many times in a row counts as started by arriving records, not by a
 /// clock. The same number of runs is needed to infer a job's period.
 const MIN_ON_TIME_RUNS_TO_BE_EVENT_DRIVEN: u32 = 3;
-pub(super) const DAY: Duration = Duration::from_hours(24);
+/// Runs that are long enough for a service count as a job's once this many have begun at equal intervals.
+const MIN_PUNCTUAL_RUNS: usize = 4;
+const DAY: Duration = Duration::from_hours(24);
+const WEEK: Duration = Duration::from_hours(7 * 24);
 
 /// The cause of a period in which records wait too long. If several causes apply, the variant listed last counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -97,12 +100,17 @@ pub(super) struct PastWait {
 }
 
 impl PastWait {
-    /// Whether a later wait ended on another day, at about the same time of day.
-    fn ends_at_same_time_of_day_as(self, later: Self) -> bool {
-        let apart = later.ended.since(self.ended);
-        let drift = Duration::from_secs(apart.as_secs() % DAY.as_secs());
-        apart > DAY / 2
-            && drift.min(DAY.saturating_sub(drift))
+    /// How often a rest of this length can recur. A weekend covers all hours of the day, but only some days.
+    pub(super) fn cycle(self) -> Duration {
+        if self.peak_time_lag > DAY { WEEK } else { DAY }
+    }
+
+    /// Whether a later wait ended in another cycle, at about the same time of it.
+    fn ends_at_same_time_as(self, later: Self) -> bool {
+        let (apart, cycle) = (later.ended.since(self.ended), self.cycle().min(later.cycle()));
+        let drift = Duration::from_secs(apart.as_secs() % cycle.as_secs());
+        apart > cycle / 2
+            && drift.min(cycle.saturating_sub(drift))
                 <= self.peak_time_lag.min(later.peak_time_lag) / TIME_OF_DAY_TOLERANCE_DIVISOR
     }
 }
@@ -223,14 +231,27 @@ impl WaitHistory {
         self.served_until.take_if(|served| now.since(*served) > LEARNED_WAIT_RETENTION);
     }
 
-    /// Whether the group has run as a service within the last week.
+    /// Whether the group has run as a service within the last 15 days.
     pub(crate) fn is_service(&self) -> bool {
         self.served_until.is_some()
     }
 
     /// Whether the group has run as a service since this downtime. It is kept only to show a daily rest.
     fn was_followed_by_service(&self, wait: PastWait) -> bool {
-        wait.kind != WaitKind::Backlog && Some(wait.ended) < self.served_until
+        wait.kind != WaitKind::Backlog
+            && Some(wait.ended) < self.served_until
+            && !(wait.kind == WaitKind::Absence && self.returns_punctually())
+    }
+
+    /// Whether the group's latest returns were equally far apart, as no outages are. A service that is off each night is
+    /// punctual too, but only its nights are excused.
+    fn returns_punctually(&self) -> bool {
+        let absences = self.waits.iter().rev().filter(|wait| wait.kind == WaitKind::Absence);
+        let returns: Vec<Wall> = absences.map(|wait| wait.ended).take(MIN_PUNCTUAL_RUNS).collect();
+        let periods = || returns.array_windows().map(|[later, earlier]| later.since(*earlier));
+        periods().min().zip(periods().max()).is_some_and(|(shortest, longest)| {
+            returns.len() == MIN_PUNCTUAL_RUNS && longest <= (shortest + schedule_jitter(shortest)).min(DAY / 2)
+        })
     }
 
     /// Whether it may be intended that records wait this long for this cause. A downtime may be intended only if it is
@@ -282,7 +303,7 @@ impl WaitHistory {
         // Two nights do not stand for a rest at noon, nor for a wait that is usual at all hours.
         let stands_for = |later: PastWait, wait: PastWait| {
             later.peak_time_lag >= wait.peak_time_lag
-                && (later.peak_time_lag <= longest || wait.ends_at_same_time_of_day_as(later))
+                && (later.peak_time_lag <= longest || wait.ends_at_same_time_as(later))
         };
         for index in older(&self.waits) {
             let later = (index + 1..self.waits.len()).filter(|later| of_kind(&self.waits, later));
@@ -310,7 +331,7 @@ impl WaitHistory {
             self.peak_time_lags(WaitKind::Absence).rev().take(RECENT_EMPTY_GROUP_PERIODS_KEPT).collect();
         recent.sort_unstable();
         let median = *recent.get(recent.len() / 2)?;
-        let jitter = (median / SCHEDULE_JITTER_DIVISOR).max(MIN_SCHEDULE_JITTER);
+        let jitter = schedule_jitter(median);
         let alike = recent.iter().filter(|peak| peak.abs_diff(median) <= jitter).count();
         // A run that is missed doubles the absence. One that is just somewhat longer shows that no clock sets them.
         let varies =
@@ -353,7 +374,7 @@ impl WaitHistory {
     pub(crate) fn daily_downtimes(&self) -> Vec<DailyDowntime> {
         let pairs = [WaitKind::Pause, WaitKind::Absence].into_iter().flat_map(|kind| self.pairs_of_waits(kind));
         let rest = |waits @ [first, later]: [PastWait; 2]| {
-            if !first.ends_at_same_time_of_day_as(later) {
+            if !first.ends_at_same_time_as(later) {
                 return None;
             }
             let length = first.peak_time_lag.min(later.peak_time_lag);
@@ -370,6 +391,10 @@ impl WaitHistory {
     pub(super) fn off_schedule_waits(&self) -> impl Iterator<Item = &PastWait> {
         self.waits.iter().filter(|wait| self.is_off_schedule(**wait))
     }
+}
+
+fn schedule_jitter(period: Duration) -> Duration {
+    (period / SCHEDULE_JITTER_DIVISOR).max(MIN_SCHEDULE_JITTER)
 }
 
 #[cfg(test)]
