@@ -112,9 +112,36 @@ groups:
           summary: A broker has been down, or partitions have lacked replicas, for 10 minutes
           command: &doctor lagtop doctor -b '{{ $labels.bootstrap }}'
 
+      # lagtop finds dozens of stopped groups when it first meets a cluster, so those of one owner share an alert.
+      - record: lagtop:found_stopped
+        expr: >-
+          max without (severity) (lagtop:group_severity{severity="critical"})
+          and last_over_time(lagtop_group_found_stopped[2m])
+          unless ignoring (severity) (lagtop_group_severity{severity="critical"} unless ignoring (severity) lagtop_group_found_stopped)
+
+      - alert: KafkaConsumerGroupsFoundStopped
+        expr: >-
+          count without (group) (
+            lagtop:found_stopped
+            * on (job, instance, group) group_left (owner) max by (job, instance, group, owner) (
+              label_replace(last_over_time(lagtop_group_owner_info[2m]), "owner", "$1", "exported_owner", "(.+)")
+            )
+            or on (job, instance, group) lagtop:found_stopped
+          )
+          * on (job, instance) group_left (bootstrap) lagtop:info
+        for: 2m
+        keep_firing_for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Consumer groups had stopped before lagtop began, and have unread records ({{ $value }} groups). Start their
+            consumers, or set retired groups aside with --exclude-group
+          command: lagtop -b '{{ $labels.bootstrap }}'
+
       - alert: KafkaConsumerGroupCritical
         expr: >-
-          lagtop:group_severity{severity="critical"}
+          (lagtop:group_severity{severity="critical"} unless ignoring (severity) lagtop:found_stopped)
           * on (job, instance) group_left (bootstrap) lagtop:info
         for: 2m
         keep_firing_for: 5m
@@ -145,7 +172,11 @@ groups:
 
       - alert: KafkaConsumerGroupDegraded
         expr: >-
-          (max without (severity) (lagtop:group_severity) unless last_over_time(lagtop_group_dormant[3m]) == 1)
+          (
+            max without (severity) (lagtop:group_severity)
+            unless last_over_time(lagtop_group_dormant[3m]) == 1
+            unless lagtop:found_stopped
+          )
           * on (job, instance) group_left (bootstrap) lagtop:info
         for: 15m
         keep_firing_for: 5m
@@ -157,8 +188,8 @@ groups:
           summary: Consumer group {{ $labels.group }} has been unhealthy for 15 minutes
           command: *open
 
-      # A large cluster has hundreds of dormant groups, so they share one alert, and one more for their losses. A group with a
-      # generated id is dormant too, but no warning.
+      # A large cluster has hundreds of dormant groups, so they share one alert, and one more for their losses. A console
+      # consumer is dormant too, but no warning.
       - record: lagtop:dormant_backlog
         expr: >-
           max without (severity) (lagtop:group_severity) and last_over_time(lagtop_group_dormant[3m]) == 1
@@ -203,16 +234,21 @@ groups:
           command: *open
 
       # Records are lost while the commit is before the log start, and skipped when it leaps. A dormant group never
-      # pages, so its losses are in KafkaDormantGroupsLostRecords.
+      # pages, so its losses are in KafkaDormantGroupsLostRecords. One that was found stopped has paged with the others,
+      # and a topic that a group has dropped is a warning.
       - alert: KafkaConsumerGroupLostRecords
         expr: >-
           (
             (
               sum without (cause) (increase(lagtop_group_skipped_records_total[10m])) >= 2
-              or max_over_time(lagtop_group_lost_records[10m]) >= 2
+              or (
+                max_over_time(lagtop_group_lost_records[10m]) >= 2
+                unless max_over_time(lagtop_group_lost_records[10m]) <= max_over_time(lagtop_group_unsubscribed_lost_records[10m])
+              )
               or max_over_time(lagtop_group_recently_skipped_records[5m]) >= 2
             )
             unless last_over_time(lagtop_group_dormant[11m]) == 1
+            unless lagtop:found_stopped
           )
           * on (job, instance) group_left (bootstrap) lagtop:info
         labels:

@@ -164,7 +164,7 @@ pub(crate) const MAX_INPUT_RISE_AFTER_TRUNCATION: f64 = 1.5;
 
 // Members
 
-/// A group without members or commits for this long is dormant, unless lagtop saw it alive or the user named it.
+/// A group that had stopped this long before lagtop began is dormant, unless the user has named it.
 pub(crate) const DORMANT_AFTER: Duration = seconds(24 * 3600);
 /// The shortest time without members that counts as the gap between two runs of a job. A shorter gap is a restart.
 pub(crate) const MIN_ABSENCE: Duration = seconds(30);

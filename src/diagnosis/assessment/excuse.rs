@@ -25,9 +25,9 @@ use crate::model::figures::{count, duration};
 pub(crate) enum LatenessExcuse {
     /// No member has subscribed to the topic or read it for this long.
     Abandoned(Duration),
-    /// The group has had no members and no commits for a day, and lagtop never saw it running.
+    /// The group had stopped over a day before lagtop began, or is a leftover.
     Dormant,
-    /// The group id was generated, as by a console consumer, so no consumer will return to the group.
+    /// A console consumer generated the group's id, so no consumer will return to the group.
     GeneratedId,
     /// An open transaction keeps a `read_committed` consumer from reading further.
     Transaction,
@@ -37,7 +37,7 @@ pub(crate) enum LatenessExcuse {
     NoCommit,
     /// The group commits rarely: its last commit left no backlog, and the next commit is not overdue.
     Rhythm,
-    /// The records have waited no longer than lagtop has learned to be usual for this group.
+    /// The records have waited no longer than is usual for this group, or than its retry topic delays them.
     UsualWait(RaisedLimit),
     /// The backlog will be gone within `--drain-within`.
     Drain,
@@ -70,7 +70,7 @@ impl LatenessExcuse {
     pub(crate) fn describe_evidence(self) -> String {
         match self {
             Self::Abandoned(time) => format!("no member has subscribed to the topic or read it for {}", duration(time)),
-            Self::Dormant => "the group has had no members or commits for a day, and was never seen alive".to_owned(),
+            Self::Dormant => "the group is dormant, so no consumer is expected to return".to_owned(),
             Self::GeneratedId => "the group has a generated id, to which no consumer returns".to_owned(),
             Self::Transaction => "an open transaction holds the records back".to_owned(),
             Self::LastRecord => "the client may commit one offset too low".to_owned(),
@@ -164,7 +164,9 @@ pub(super) fn excuses_without_forecast(group: &ObservedGroup, row: &PartitionVie
     if row.rates.in_flight {
         candidate_excuses.push(lasting(LatenessExcuse::Rhythm, signs.stalled_for, row.time_lag_limit.max_time_lag()));
     }
-    if let (TimeLagLimit::Raised(raised), Some(AgeTrend::Usual(_))) = (row.time_lag_limit, signs.age_trend) {
+    if let TimeLagLimit::Raised(raised) = row.time_lag_limit
+        && (matches!(signs.age_trend, Some(AgeTrend::Usual(_))) || matches!(raised, RaisedLimit::RetryDelay { .. }))
+    {
         candidate_excuses.push(lasting(LatenessExcuse::UsualWait(raised), age, raised.max_time_lag()));
     }
     if let Some(away) = signs.away {
@@ -254,7 +256,11 @@ pub(super) fn excuse_if_abandoned_or_dormant(group: &ObservedGroup, row: &Partit
     if is_in_abandoned_topic(group, row) {
         return Some(LatenessExcuse::Abandoned(group.thresholds.abandoned_after));
     }
-    Some(if row.signs.dormancy? == Dormancy::Throwaway { LatenessExcuse::GeneratedId } else { LatenessExcuse::Dormant })
+    Some(if row.signs.duty.dormancy()? == Dormancy::Console {
+        LatenessExcuse::GeneratedId
+    } else {
+        LatenessExcuse::Dormant
+    })
 }
 
 /// Whether a partition's topic is abandoned. Only partitions with a commit are marked as abandoned, so a partition

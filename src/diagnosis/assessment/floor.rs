@@ -5,8 +5,7 @@
 //! This is the fourth guarantee of the manual. It applies to a record that is beyond its limit and older than
 //! [`FLOOR_AGE`]. A learned absence, pause or rhythm raises that limit, but a learned backlog does not, because a fault
 //! that returns at each peak looks like a usual peak. Every excuse but the drain's still counts. The floor leaves out
-//! retry topics, a lag of one or two records, records behind an open transaction, dormant groups, and topics that a
-//! deployment may have dropped.
+//! a lag of one or two records, records behind an open transaction, dormant groups, and topics that a group has dropped.
 //!
 //! It needs ten minutes of watching, and exact ages, which lagtop has for records that are younger than `--keep`.
 //!
@@ -68,7 +67,7 @@ impl Backlog {
 pub(crate) enum FloorFinding {
     /// Its oldest record is clearly older, and its backlog no smaller, than five and ten minutes ago.
     GetsWorse,
-    /// It was once on time, and neither its age nor its backlog is clearly lower than five or ten minutes ago.
+    /// It must be on time, and neither its age nor its backlog is clearly lower than five or ten minutes ago.
     NoBetter,
 }
 

@@ -8,24 +8,20 @@ use super::judged::{JudgedGroup, JudgedRow};
 use super::lateness::Lateness;
 use super::{AssessmentContext, AssessmentMemory};
 use crate::diagnosis::evidence::recovery::{GroupBacklog, RecoveryEvent, RecoveryPoll};
-use crate::diagnosis::evidence::{AgeTrend, CatchUpForecast, ObservedGroup, PartitionView, TimeLag, is_retry_topic};
-use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::evidence::{AgeTrend, CatchUpForecast, Duty, ObservedGroup, PartitionView, TimeLag};
+use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::NEGLIGIBLE_LAG;
 use crate::diagnosis::verdict::incident::Incidents;
-use crate::diagnosis::verdict::{Finding, Reason};
 use crate::model::At;
+
+const HOPELESS: Duty = Duty::AlwaysLate { is_spared: false };
 
 /// Whether a partition has unread records that a consumer can read, and that one is surely meant to read.
 fn has_work(group: &ObservedGroup, row: JudgedRow<'_>) -> bool {
-    // The rules only warn about records without a consumer if the group may have dropped their topic.
-    let may_be_given_up = |finding: &Finding| {
-        matches!(finding.reason, Reason::Readers(_))
-            && (finding.severity, finding.verdict) == (Severity::Warn, Verdict::Stopped)
-    };
     row.lag.records() > Some(NEGLIGIBLE_LAG.unsigned_abs())
         && !is_blocked_by_open_transaction(&row)
         && !row.awaits_transaction
-        && !row.judgement.reasons.iter().any(may_be_given_up)
+        && row.signs.duty != Duty::Unsubscribed
         && excuse_if_abandoned_or_dormant(group, &row).is_none()
 }
 
@@ -33,8 +29,7 @@ fn has_work(group: &ObservedGroup, row: JudgedRow<'_>) -> bool {
 pub(super) struct LateRecords {
     /// Their indexes, in ascending order.
     partitions: Vec<usize>,
-    /// The age of the oldest late record that is not meant to wait. `None` if only retry topics are late, or if the
-    /// group was never seen on time.
+    /// The age of the oldest late record that must be on time; `None` if all are spared.
     due_age: Option<TimeLag>,
     /// The age of the oldest record that the group has to read, whether or not it is late.
     age: TimeLag,
@@ -45,8 +40,8 @@ pub(super) struct LateRecords {
 }
 
 impl LateRecords {
-    pub(super) fn of(group: &JudgedGroup<'_>, was_seen_on_time: bool, has_paged: bool, now: At) -> Self {
-        let is_due = |topic| was_seen_on_time && !is_retry_topic(topic);
+    pub(super) fn of(group: &JudgedGroup<'_>, has_paged: bool, now: At) -> Self {
+        let is_due = |row: &PartitionView| matches!(row.signs.duty, Duty::InService | HOPELESS);
         let is_complete = group.progress_read && !group.partitions.iter().any(PartitionView::has_failed_read);
         let mut late = Self { partitions: Vec::new(), due_age: None, age: TimeLag::None, records: 0, is_complete };
         for (index, row) in group.rows().enumerate() {
@@ -57,7 +52,7 @@ impl LateRecords {
             late.records = late.records.saturating_add(row.lag.records().unwrap_or(0));
             // A fault that returns at each peak is still a fault. Jobs and rhythms keep their limits.
             let has_outgrown_usual_backlog = row.time_lag_limit.is_usual_backlog()
-                && is_due(&row.view.topic)
+                && is_due(&row)
                 && (has_paged || row.time_lag.at_least() > Some(FLOOR_AGE));
             let limit =
                 if has_outgrown_usual_backlog { group.thresholds.time_lag } else { row.time_lag_limit.max_time_lag() };
@@ -69,7 +64,7 @@ impl LateRecords {
             };
             if Lateness::of(row, limit, group.thresholds.lag).is_late() && !is_excused() {
                 late.partitions.push(index);
-                if is_due(&row.view.topic) {
+                if is_due(&row) {
                     late.due_age = Some(TimeLag::longest(late.due_age.into_iter().chain([row.time_lag])));
                 }
             }
@@ -118,7 +113,7 @@ impl LateRecords {
                 memory.floor.observe(history, self.age, self.records, now);
                 let oldest = late().map(|partition| partition.time_lag).max_by_key(|age| age.at_least());
                 // Under its own limit, a group that gets no better is critical anyway, and one that drains in time is not.
-                // A retry topic never gets better, so its age must not page for a brief delay in another topic.
+                // A spared backlog need not get better, so its age must not page for a brief delay in another topic.
                 let is_old = |age: TimeLag| age.at_least() >= oldest.and_then(TimeLag::at_least).min(Some(FLOOR_AGE));
                 let must_improve = !has_own_limit && self.due_age.is_some_and(is_old);
                 floor = oldest.and_then(|age| memory.floor.judge(history, age, must_improve, was_page_open, now));
@@ -126,6 +121,9 @@ impl LateRecords {
         }
         match floor {
             Some(finding) => Some(PageReason::Floor(finding)),
+            None if !incidents.recovery.has_paged() && late().any(|partition| partition.signs.duty == HOPELESS) => {
+                Some(PageReason::NotOnTimeSoon)
+            }
             None if !is_late || !incidents.recovery.is_page_open() => None,
             None if incidents.recovery.pages_for_failure() => Some(PageReason::FailedRecovery),
             // The partitions of any other group stop paging one by one, as each turns or settles.

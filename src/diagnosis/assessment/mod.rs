@@ -57,7 +57,7 @@ use crate::diagnosis::evidence::learned::saved::{LastProducedRecord, SavedIncide
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::limits::rule_book::RuleBook;
 use crate::diagnosis::evidence::logs::LogHistories;
-use crate::diagnosis::evidence::{GroupEvidence, HiddenTopic, ObservedGroup};
+use crate::diagnosis::evidence::{GroupEvidence, HiddenTopic, ObservedGroup, PartitionView, TimeLag};
 use crate::diagnosis::forecast::GroupForecast;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::incident::{Incidents, JudgedPartition, Timeliness};
@@ -135,7 +135,7 @@ pub(crate) fn assess(
         let assessment = assess_poll(group, evidence, memory, conditions);
         memory.incidents.record_group_verdict(
             &assessment.judgement,
-            observed.time_lag,
+            age_beyond_retry_delays(observed),
             now,
             conditions.incident_retention,
         );
@@ -180,7 +180,7 @@ fn assess_poll(
     group.make_critical(&beyond_own_limit);
     // A partition's earlier trouble stays until something shows a recovery, and so does the group's page.
     let is_critical_by_rules = group.rows().any(|row| row.judgement.severity == Severity::Critical);
-    let late = LateRecords::of(&group, evidence.was_seen_on_time, memory.incidents.recovery.has_paged(), now);
+    let late = LateRecords::of(&group, memory.incidents.recovery.has_paged(), now);
     let page_reason = late.update_recovery(&group, evidence.backlog, memory, conditions);
     carry_over_unresolved_problems(&mut group, page_reason.map(|_| &late), memory, now);
 
@@ -237,6 +237,16 @@ fn assess_poll(
     Assessment { judgement, reasoning, raised_verdicts: group.raised, members, ..Assessment::default() }
 }
 
+/// The age of the group's oldest unread record, without the time for which a retry topic is meant to delay it.
+fn age_beyond_retry_delays(group: &ObservedGroup) -> TimeLag {
+    let TimeLag::Known { error, .. } = group.time_lag else { return group.time_lag };
+    let beyond = |row: &PartitionView| Some(row.time_lag.at_least()?.saturating_sub(row.time_lag_limit.retry_delay()));
+    if group.partitions.iter().all(|row| row.time_lag_limit.retry_delay().is_zero()) {
+        return group.time_lag;
+    }
+    TimeLag::Known { time: group.partitions.iter().filter_map(beyond).max().unwrap_or_default(), error }
+}
+
 /// Whether all partitions that seem late do so only by an interpolated record age. This applies to moments before
 /// lagtop started, which are reconstructed from historical commits.
 fn is_late_only_by_interpolated_age(group: &JudgedGroup<'_>) -> bool {
@@ -277,7 +287,7 @@ fn worst_partition_timeliness(group: &JudgedGroup<'_>) -> Timeliness {
     let of_partition = |row: JudgedRow<'_>| {
         let limit = row.time_lag_limit.max_time_lag();
         let most = group.thresholds.lag;
-        match Lateness::of(row, limit / 2, most.map(|most| most / 2)) {
+        match Lateness::of(row, (limit + row.time_lag_limit.retry_delay()) / 2, most.map(|most| most / 2)) {
             // One commit that is a batch ahead brings even an overloaded consumer close to the end.
             Lateness::NothingWaits | Lateness::OnTime if row.may_hide_late_records => Timeliness::OnTime,
             Lateness::NothingWaits | Lateness::OnTime => Timeliness::CaughtUp,

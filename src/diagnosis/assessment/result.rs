@@ -173,9 +173,14 @@ impl AssessedGroup {
         self.incidents().last().filter(|incident| incident.ended.is_none())
     }
 
-    /// Whether the group has long been unused, or has a generated id. Such a group never pages.
+    /// Whether nobody is expected to start the group again, although it has unread records. Such a group never pages.
     pub fn is_dormant(&self) -> bool {
         self.judgement.is_dormant()
+    }
+
+    /// Whether the group is critical for a stop from shortly before lagtop began.
+    pub(crate) fn is_found_stopped(&self) -> bool {
+        self.was_found_stopped && self.judgement.severity == Severity::Critical
     }
 
     /// Whether the group is a warning or critical for something that happens now.
@@ -183,7 +188,7 @@ impl AssessedGroup {
         self.judgement.severity <= Severity::Warn && !self.is_dormant()
     }
 
-    /// Whether the group is dormant, and someone may miss its unread records. Nobody misses those of a generated id.
+    /// Whether the group is dormant, and someone may miss its unread records. Nobody misses those of a console consumer.
     pub(crate) fn has_dormant_backlog(&self) -> bool {
         self.is_dormant() && self.judgement.severity <= Severity::Warn
     }

@@ -7,7 +7,7 @@ use crate::diagnosis::verdict::{Reason, Uncommitted};
 
 /// Whether a partition of a group that is not dormant has records but no committed offset.
 pub(super) fn has_records_without_commit(row: &PartitionView) -> bool {
-    matches!(row.lag, PartitionLag::NoCommit { held: Some(1..) }) && row.signs.dormancy.is_none()
+    matches!(row.lag, PartitionLag::NoCommit { held: Some(1..) }) && !row.signs.duty.is_dormant()
 }
 
 /// A partition with records whose owner has no commit at all, although the group has read elsewhere in that topic. A

@@ -1,7 +1,6 @@
 //! The entry point of this stage. A poll records what the search for a cause will need, such as the rise of the lag and
 //! what changed around it. The search itself is costly, and waits until something shows the advice.
 
-use std::cmp::Reverse;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
@@ -91,13 +90,6 @@ pub struct ExplainedGroup {
     /// Set by `--advice=false`. lagtop then hides the advice, but still finds the cause.
     pub(super) is_advice_hidden: bool,
     pub(super) cache: AdviceCache,
-}
-
-impl ExplainedGroup {
-    /// The key by which lists put the worst group first: the severity, then a loss within the hour, then the verdict.
-    pub(crate) fn urgency(&self) -> (Severity, Reverse<bool>, Verdict) {
-        (self.judgement.severity, Reverse(self.loses_records_soon), self.judgement.verdict)
-    }
 }
 
 impl Deref for ExplainedGroup {

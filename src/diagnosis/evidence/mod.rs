@@ -70,13 +70,13 @@ pub(crate) use observed::{Hidden, ObservedGroup};
 pub(crate) use observed::{RebalanceDuration, runs_on_schedule};
 pub(crate) use rate::Rate;
 pub(crate) use retention::Retention;
-pub(crate) use retry_topic::is_retry_topic;
+pub(crate) use retry_topic::RetryTopic;
 pub use row::PartitionView;
 pub(crate) use row::Rates;
 pub(crate) use samples::Samples;
 pub use time_lag::TimeLag;
 pub(crate) use tracker::{
-    AgeTrend, Away, Between, Committed, Dormancy, PartitionEvidence, PartitionRates, Rewound, Skip,
+    AgeTrend, Away, Between, Committed, Dormancy, Duty, PartitionEvidence, PartitionRates, Rewound, Skip,
 };
 pub(crate) use tracker::{
     CatchUpForecast, DeletedGroup, GroupEvidence, GroupPoll, GroupUsage, HiddenTopic, MemberProgress, PaceChange,

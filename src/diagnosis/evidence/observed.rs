@@ -45,6 +45,12 @@ pub struct ObservedGroup {
     pub rates: Rates,
     /// A lower bound for the time since the group's last commit.
     pub last_commit_age: Duration,
+    /// The latest time at which a group without consumers can have stopped.
+    pub(crate) stopped_by: Option<At>,
+    /// Whether it had stopped shortly before lagtop began, and has not run since.
+    pub(crate) was_found_stopped: bool,
+    /// The part of the lost records that is in topics which the group has dropped.
+    pub(crate) lost_in_dropped_topics: u128,
     /// Where the group begins in a partition without a commit.
     pub(crate) start_position: StartPosition,
     /// The client library that the user named: with `--assume-client`, in a group's rule, or in the application's

@@ -339,6 +339,9 @@ impl Monitor {
     ) {
         self.view.now = at;
         let polls_before = self.view.progress.polls;
+        let knew_all_groups = self.view.progress.all_seen
+            && self.view.listing.is_some_and(|listing| listing.complete)
+            && !self.selection.has_changed();
         self.copy_cluster_to_view();
         let ends_poll = topics.is_none() || self.view.progress.polls != polls_before;
         let new_metadata = self.detect_metadata_changes(touched, topics);
@@ -383,6 +386,7 @@ impl Monitor {
         };
         let refresh = RefreshPass {
             pipeline,
+            knew_all_groups,
             groups: &self.groups,
             groups_on_screen: &self.groups_on_screen,
             snapshot_completes_poll: ends_poll,

@@ -26,6 +26,8 @@ pub(super) struct RefreshPass<'a> {
     pub groups_on_screen: &'a [Name],
     /// Whether the snapshot completes a poll. Other snapshots bring only changes from the coordinator log.
     pub snapshot_completes_poll: bool,
+    /// Whether the snapshot before had every selected group, so that any other one is new.
+    pub knew_all_groups: bool,
     pub expired_groups: &'a mut ExpiredGroups,
     pub unlisted_groups: &'a mut UnlistedGroups,
     pub selection: &'a GroupSelectionTracker,
@@ -76,6 +78,9 @@ impl RefreshPass<'_> {
                     && let Some(deleted) = self.expired_groups.take(id)
                 {
                     memory.evidence_tracker.continue_deleted_group(deleted);
+                }
+                if before.is_none() && self.knew_all_groups {
+                    memory.evidence_tracker.note_appearance(self.pipeline.view.now);
                 }
                 if new_history.contains(id) || new_metadata.contains(id) {
                     memory.require_verdict();

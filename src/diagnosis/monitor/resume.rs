@@ -20,7 +20,7 @@ use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
 use crate::diagnosis::verdict::incident::Incidents;
-use crate::model::group_id::is_throwaway;
+use crate::model::group_id::is_console_consumer;
 use crate::model::{At, Name, Wall};
 
 /// The most partitions of one group that are saved for the next run of lagtop, worst first. The limit is exceeded if
@@ -263,8 +263,8 @@ impl Monitor {
         if !has_cluster_answered {
             return None;
         }
-        // No process will see a generated id again.
-        let lasting = self.group_memories.iter().filter(|(id, _)| !is_throwaway(id));
+        // No process will see the id of a console consumer again.
+        let lasting = self.group_memories.iter().filter(|(id, _)| !is_console_consumer(id));
         let watched = lasting.filter_map(|(id, memory)| {
             let saved = self.save_group(memory, started)?;
             Some((id.clone(), saved.with_all_topics(self.knows_all_topics_of(id))))

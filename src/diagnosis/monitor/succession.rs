@@ -1,4 +1,4 @@
-//! Groups that come and go: a group that another one with a newer generated id has replaced, and a group that returns
+//! Groups that come and go: a group that the group of a newer instance has replaced, and a group that returns
 //! after its offsets had expired.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Monitor;
 use crate::diagnosis::evidence::{DeletedGroup, GroupUsage};
 use crate::diagnosis::pipeline::facts::GroupFacts;
-use crate::model::group_id::around_uuid;
+use crate::model::group_id::around_instance;
 use crate::model::{At, GroupState, Name};
 
 /// The most expired groups that the monitor remembers.
@@ -33,17 +33,16 @@ impl ExpiredGroups {
 }
 
 impl Monitor {
-    /// Marks an empty group as superseded if a newer group reads the same topics, and the two ids differ only in their
-    /// UUID. Checks only the groups in `touched`, which have new data.
+    /// Marks an empty group as a leftover if a newer group reads the same topics, and the two ids differ only in their
+    /// instance. Checks only the groups in `touched`, which have new data.
     pub(super) fn mark_superseded_groups(&mut self, touched: &BTreeSet<Name>) {
         let tracker = |id: &Name| self.group_memories.get(id).map(|memory| &memory.evidence_tracker);
         let usage = |id: &Name| tracker(id).map(|tracker| &tracker.usage);
-        let generated = touched.iter().filter_map(|id| Some((id, around_uuid(id)?, &**self.groups.get(id)?)));
-        let mut candidates = generated
-            .filter(|(id, _, group)| {
-                group.state() == GroupState::Empty && usage(id).is_none_or(|usage| !usage.is_replaced_by_newer_group)
-            })
-            .peekable();
+        let is_candidate = |(id, group): &(&Name, &GroupFacts)| {
+            group.state() == GroupState::Empty && tracker(id).is_none_or(|tracker| !tracker.learned.is_leftover)
+        };
+        let empty = touched.iter().filter_map(|id| Some((id, &**self.groups.get(id)?))).filter(is_candidate);
+        let mut candidates = empty.filter_map(|(id, group)| Some((id, around_instance(id)?, group))).peekable();
         if candidates.peek().is_none() {
             return;
         }
@@ -54,7 +53,7 @@ impl Monitor {
         for (id, group) in
             self.groups.iter().filter(|(_, group)| !group.members_and_assignments.outline.members.is_empty())
         {
-            let Some(stem) = around_uuid(id) else { continue };
+            let Some(stem) = around_instance(id) else { continue };
             let appeared = usage(id).and_then(GroupUsage::first_seen_at).unwrap_or(self.wall_now());
             let known = newest.entry((stem, topics(group))).or_insert(appeared);
             *known = appeared.max(*known);
@@ -65,7 +64,7 @@ impl Monitor {
                 .is_some_and(|at| tracker(id).is_none_or(|tracker| tracker.may_be_replaced_by_group_seen_at(*at)))
         });
         for id in superseded.map(|(id, ..)| id).collect::<Vec<_>>() {
-            self.group_memories.entry(id.clone()).or_default().evidence_tracker.usage.is_replaced_by_newer_group = true;
+            self.group_memories.entry(id.clone()).or_default().evidence_tracker.learned.is_leftover = true;
             self.require_full_rebuild(id);
         }
     }

@@ -9,7 +9,7 @@ use super::memory::GroupMemory;
 use crate::diagnosis::evidence::{
     GroupEvidence, GroupPoll, PartitionEvidence, PartitionLag, PartitionPoll, PartitionView,
 };
-use crate::diagnosis::rebalances::membership::{has_lost_dedicated_member, has_lost_last_subscriber_for_good};
+use crate::diagnosis::rebalances::membership::{departed_last_subscriber, has_lost_dedicated_member};
 use crate::diagnosis::rebalances::{Asked, Committed, GroupEventKind, History, Pace, Poll, Reach, RebalanceSummary};
 use crate::diagnosis::view::{GroupView, data_last_known_current_at};
 use crate::model::{At, Evidence, GroupKind, GroupState, LogGap, LogProgress, Name, Snapshot, Wall};
@@ -187,19 +187,16 @@ pub(crate) fn update_tracker(
     let now_by_rebalance_clock = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
     if past.is_none() {
         memory.first_live_poll_at.get_or_insert(now);
-        update_topics_without_consumer(
-            &mut memory.topics_without_consumer,
-            partitions,
-            rebalances,
-            now_by_rebalance_clock.unwrap_or_default(),
-        );
+        update_topics_without_consumer(&mut memory.topics_without_consumer, partitions, rebalances);
     }
-    // As for a dormant group, time alone decides only where nothing shows that someone misses the records.
-    let is_missed = |topic: &Name| {
-        settings.is_named_or_limited
-            || settings.has_group_specific_time_lag_limit
-            || memory.incidents.has_critical_partition_in(topic)
-            || memory.topics_without_consumer.contains(topic)
+    let is_named = settings.is_named_or_limited || settings.has_group_specific_time_lag_limit;
+    let has_lost_listener = |topic: &Name| memory.topics_without_consumer.contains(topic);
+    // A deployment that drops a listener brings new members. The rebalances may leave the history, but the page stays.
+    let is_topic_missed = |partition: &PartitionPoll<'_>| {
+        is_named
+            || (has_lost_listener(partition.topic)
+                && (memory.incidents.has_critical_partition_in(partition.topic)
+                    || departed_last_subscriber(partition.topic, partition.partition, rebalances).is_some()))
     };
     // Only partitions without a commit need it, and few groups have any.
     let events = if partitions.iter().any(|partition| partition.commit.is_none()) { &rebalances.side[..] } else { &[] };
@@ -225,10 +222,14 @@ pub(crate) fn update_tracker(
         thresholds: settings.thresholds,
         time_lag_limit: settings.time_lag_limit(),
         is_explicitly_selected: settings.is_explicitly_selected,
+        is_named_exactly: settings.is_named_exactly,
+        is_topic_missed: &is_topic_missed,
         has_lasting_incident: memory.has_incident_old_enough_to_page(now),
         current_incident_began: memory.incidents.open_or_reopenable_incident(now).map(|incident| incident.began),
         recovery: memory.incidents.recovery,
-        may_count_as_abandoned: &|topic| settings.is_abandoned_after_configured || !is_missed(topic),
+        may_count_as_abandoned: &|topic| {
+            settings.is_abandoned_after_configured || !(is_named || has_lost_listener(topic))
+        },
         history_retention: preferences.keep,
         allowed_drain_time: preferences.drain_within,
         configured_reset: context.configured_reset(id),
@@ -239,13 +240,12 @@ pub(crate) fn update_tracker(
     memory.evidence_tracker.observe(&poll, partitions)
 }
 
-/// Updates `lost`, the list of the group's topics without a consumer: adds the topics that have lost their last
-/// subscriber for good or members of their own, and removes those that have a subscriber again.
+/// Updates `lost`, the list of the group's topics without a consumer: adds the topics that have lost members of
+/// their own, and removes those that have a subscriber again.
 fn update_topics_without_consumer(
     lost: &mut Vec<Name>,
     partitions: &[PartitionPoll<'_>],
     rebalances: &RebalanceSummary,
-    now: Wall,
 ) {
     let is_dropped = |topic: &Name| {
         let found = partitions.binary_search_by(|partition| partition.topic.cmp(topic));
@@ -253,10 +253,8 @@ fn update_topics_without_consumer(
     };
     for of_topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
         let topic = of_topic[0].topic;
-        let has_lost_listener = |poll: &PartitionPoll<'_>| {
-            has_lost_last_subscriber_for_good(topic, poll.partition, rebalances, now)
-                || has_lost_dedicated_member(topic, poll.partition, &rebalances.list, is_dropped)
-        };
+        let has_lost_listener =
+            |poll: &PartitionPoll<'_>| has_lost_dedicated_member(topic, poll.partition, &rebalances.list, is_dropped);
         match of_topic[0].facts.subscribed {
             Some(true) => lost.retain(|known| known != topic),
             Some(false) if !lost.contains(topic) && of_topic.iter().any(has_lost_listener) => lost.push(topic.clone()),

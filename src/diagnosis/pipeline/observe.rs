@@ -12,8 +12,8 @@ use super::{adapters, first_look, hidden};
 use crate::assign::client::is_cooperative;
 use crate::diagnosis::evidence::history::HistoryPoll;
 use crate::diagnosis::evidence::{
-    GroupEvidence, Hidden, ObservedGroup, PartitionPoll, PartitionView, RebalanceDuration, StartPosition, TimeLag,
-    runs_on_schedule, sums,
+    Duty, GroupEvidence, Hidden, ObservedGroup, PartitionLag, PartitionPoll, PartitionView, RebalanceDuration,
+    StartPosition, TimeLag, runs_on_schedule, sums,
 };
 use crate::diagnosis::rebalances::RebalanceSummary;
 use crate::diagnosis::tuning::MAX_COOPERATIVE_REJOIN_DELAY;
@@ -93,6 +93,9 @@ pub(super) fn gather_evidence(
         },
         rates: sums::total_rates(&partitions),
         last_commit_age: evidence.last_commit_age,
+        stopped_by: evidence.stopped_by,
+        was_found_stopped: partitions.first().is_some_and(|row| row.signs.duty == Duty::FoundStopped),
+        lost_in_dropped_topics: if totals.lost > 0 { lost_in_dropped_topics(&partitions) } else { 0 },
         start_position,
         configured_program: settings.program,
         lived_since: memory.backfilled_since,
@@ -104,6 +107,11 @@ pub(super) fn gather_evidence(
         partitions,
     };
     (group, evidence)
+}
+
+fn lost_in_dropped_topics(partitions: &[PartitionView]) -> u128 {
+    let dropped = partitions.iter().filter(|row| row.signs.duty == Duty::Unsubscribed);
+    dropped.map(|row| if let PartitionLag::Expired { lost, .. } = row.lag { lost.into() } else { 0 }).sum()
 }
 
 /// Notes the topics whose commits have disappeared, because an ACL hides them or because they were deleted.

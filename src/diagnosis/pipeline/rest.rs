@@ -93,7 +93,7 @@ impl InactiveGroupOffsets {
         }
         let lead = group.judgement.lead()?;
         let partition = |row: &JudgedRow<'_>| {
-            let (waits, is_dormant) = (row.lag.records()? > 0, row.signs.dormancy.is_some());
+            let (waits, is_dormant) = (row.lag.records()? > 0, row.signs.duty.is_dormant());
             // Young records become an incident by waiting.
             let is_old =
                 row.judgement.severity <= Severity::Warn && row.time_lag.at_least() > Some(group.thresholds.time_lag);
@@ -161,7 +161,7 @@ impl InactiveGroupOffsets {
 /// Whether the row may come within [`NEAR_LOSS`] of its deadline before the next rebuild. A dormant group gets no warning
 /// of a loss.
 fn may_soon_lose_records(row: &PartitionView, now: At) -> bool {
-    row.signs.dormancy.is_none()
+    !row.signs.duty.is_dormant()
         && row.signs.time_to_loss(now).is_some_and(|time| time < NEAR_LOSS + INACTIVE_GROUP_REBUILD_INTERVAL)
 }
 

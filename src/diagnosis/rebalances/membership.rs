@@ -133,18 +133,6 @@ pub(crate) fn departed_last_subscriber<'a>(
     (history.since? <= from && history.list.len() < MAX_REBALANCES).then_some(listener)
 }
 
-/// Whether a partition's last owner left and was not replaced, and so long ago that a deployment can no longer be
-/// expected to start a replacement.
-pub(crate) fn has_lost_last_subscriber_for_good(
-    topic: &Name,
-    partition: i32,
-    history: &RebalanceSummary,
-    now: Wall,
-) -> bool {
-    !has_changed_owner_within(topic, partition, &history.list, MAX_TIME_BETWEEN_ROLLOUT_STEPS, now)
-        && departed_last_subscriber(topic, partition, history).is_some()
-}
-
 /// Whether a partition's last owner has left, and read only topics for which `is_dropped` holds. Such a member was a
 /// listener of its own. A deployment that merely takes a topic out of a subscription removes no such member.
 pub(crate) fn has_lost_dedicated_member(

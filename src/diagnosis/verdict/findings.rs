@@ -4,8 +4,7 @@
 use std::time::Duration;
 
 use super::{Judgement, Owner, RuleInput, judge};
-use crate::diagnosis::evidence::{ObservedGroup, PartitionView, RebalanceDuration};
-use crate::diagnosis::rebalances::membership::departed_last_subscriber;
+use crate::diagnosis::evidence::{ObservedGroup, PartitionView, RebalanceDuration, Thresholds};
 use crate::diagnosis::tuning::COMPLETE;
 use crate::model::{At, GroupState, Wall};
 
@@ -57,7 +56,10 @@ impl PartitionFindings {
                 row,
                 ownership: partition_ownership(group, row, context),
                 last_commit_age: group.last_commit_age,
-                thresholds: group.thresholds,
+                thresholds: Thresholds {
+                    time_lag: group.thresholds.time_lag + row.time_lag_limit.retry_delay(),
+                    ..group.thresholds
+                },
                 context,
             })
         };
@@ -76,16 +78,9 @@ fn partition_ownership(group: &ObservedGroup, partition: &PartitionView, at: Jud
         _ if !group.membership.knows_all_assignments || group.membership.has_topics_known_only_by_id => {
             Owner::Unsettled
         }
-        GroupState::Stable if has_lost_last_subscriber(group, partition) => Owner::LastSubscriberLeft,
         GroupState::Stable => Owner::Nobody { subscribed: partition.subscribed.unwrap_or(true) },
         _ => Owner::Unsettled,
     }
-}
-
-fn has_lost_last_subscriber(group: &ObservedGroup, partition: &PartitionView) -> bool {
-    partition.subscribed == Some(false)
-        && partition.lag.records() > Some(0)
-        && departed_last_subscriber(&partition.topic, partition.partition, &group.rebalances).is_some()
 }
 
 /// How long the group has been rebalancing; `None` if it is not.

@@ -124,7 +124,7 @@ impl Judgement {
         self.add_note(remark.into());
     }
 
-    /// Whether the group that this is about has long been unused, or has a generated id.
+    /// Whether this is about the unread records of a dormant group.
     pub(crate) fn is_dormant(&self) -> bool {
         self.lead().is_some_and(|lead| matches!(lead.reason, Reason::Readers(Readers::Dormant { .. })))
     }

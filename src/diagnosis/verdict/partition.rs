@@ -2,7 +2,7 @@
 
 use super::rules::{distance, position, readers, rebalancing, silence, uncommitted, unread, unreadable, unused};
 use super::{Finding, Judgement, RuleInput};
-use crate::diagnosis::evidence::PartitionLag;
+use crate::diagnosis::evidence::{Duty, PartitionLag};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::COMPLETE;
 
@@ -12,7 +12,11 @@ pub(crate) fn judge(partition: &RuleInput<'_>) -> Judgement {
         PartitionLag::Unknown | PartitionLag::Stale { .. } => 0.0,
         _ => (partition.signs.watched.as_secs_f64() / COMPLETE.as_secs_f64()).min(1.0),
     };
-    Judgement::from_findings(apply_rules(partition), completeness)
+    let mut findings = apply_rules(partition);
+    if partition.signs.duty == Duty::Unsubscribed {
+        findings.iter_mut().for_each(|finding| finding.severity = finding.severity.max(Severity::Warn));
+    }
+    Judgement::from_findings(findings, completeness)
 }
 
 fn apply_rules(partition: &RuleInput<'_>) -> Vec<Finding> {
@@ -36,7 +40,7 @@ fn apply_rules(partition: &RuleInput<'_>) -> Vec<Finding> {
     if (nothing_to_read.is_none() || has_lost_records)
         && let Some(dormant) = readers::find_dormant_group(partition)
     {
-        // The losses of a dormant group count, but never page. Nobody misses those of a generated id.
+        // The losses of a dormant group count, but never page. Nobody misses those of a console consumer.
         let severity = dormant.severity;
         let lost = position::find_lost_records(partition).filter(|_| has_lost_records && severity == Severity::Warn);
         return [dormant].into_iter().chain(lost.map(|lost| Finding { severity, ..lost })).collect();

@@ -15,9 +15,6 @@ pub(crate) enum Owner {
     /// The partition is unassigned although the group is not rebalancing. `subscribed` means that a member subscribes
     /// to the topic, or that not all subscriptions are known.
     Nobody { subscribed: bool },
-    /// The only member that subscribed to the topic has left, while the others stayed. Unlike a changed subscription,
-    /// that is as severe as a stop of the whole group.
-    LastSubscriberLeft,
     /// The group has no members. `ever` means that the group has had members before.
     NoMembers { ever: bool },
     /// The group is rebalancing, or the owner cannot be known.

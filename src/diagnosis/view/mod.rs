@@ -26,6 +26,7 @@ pub(crate) mod packed;
 mod replicas;
 mod shared_causes;
 pub(crate) mod standing;
+mod urgency;
 mod what_if;
 
 use std::collections::BTreeMap;
@@ -44,8 +45,9 @@ pub(crate) use metadata::{
     Explanation, FarMember, GroupMetadata, MetadataChange, MetadataLine, Noticed, TopicMetadata,
 };
 pub(crate) use packed::PackedRows;
-pub(crate) use standing::{DormantBacklogs, GroupHealthCounts, LastKnownHealthCounts};
+pub(crate) use standing::{FoldedBacklogs, GroupHealthCounts, LastKnownHealthCounts};
 pub use standing::{Tally, TallyPart};
+pub(crate) use urgency::{Fold, Urgency};
 pub use what_if::what_if;
 
 /// The message that is shown if the brokers list no groups at all.

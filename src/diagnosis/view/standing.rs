@@ -6,7 +6,7 @@ use crate::diagnosis::evidence::lag::is_only_upper_bound;
 use crate::diagnosis::evidence::{Rate, Rates};
 use crate::diagnosis::rank::{Severity, Verdict};
 
-use super::GroupView;
+use super::{Fold, GroupView};
 
 /// A summary of all groups, for one line on the screen.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -21,7 +21,7 @@ pub struct Tally {
     doubtful: u128,
     /// The write and consume rates of all groups. Both count a record once for each group that reads the record.
     pub rates: Rates,
-    /// The number of dormant groups, with or without a generated id. The other fields leave these groups out.
+    /// The number of dormant groups, console consumers included. The other fields leave these groups out.
     pub dormant: usize,
 }
 
@@ -37,7 +37,7 @@ pub struct TallyPart {
     /// The records of `lag` that may not exist.
     doubtful_lag: u128,
     is_dormant: bool,
-    dormant_backlog: DormantBacklogs,
+    folded: Option<(Fold, FoldedBacklogs)>,
     /// The group's write and consume rates; `None` unless both are known, so that their sums cover the same groups.
     produce_and_consume_rates: Option<(Rate, Rate)>,
     has_traffic_of_unknown_rate: bool,
@@ -56,14 +56,16 @@ pub(crate) struct GroupHealthCounts {
     /// The number of other groups whose severity is OK or a note. Dormant groups are not counted.
     pub ok: usize,
     /// The dormant groups that are a warning. `warning` leaves them out, so that they cannot hide live trouble.
-    pub dormant: DormantBacklogs,
+    pub dormant: FoldedBacklogs,
+    /// The part of `critical` that was found stopped.
+    pub found_stopped: FoldedBacklogs,
     pub idle_members: usize,
     pub groups_in_rebalance_storm: usize,
 }
 
-/// The number of dormant groups with unread records, and the sums of their records.
+/// The number of groups of one [`Fold`], and the sums of their records.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct DormantBacklogs {
+pub(crate) struct FoldedBacklogs {
     pub groups: usize,
     pub unread: u128,
     /// Whether `unread` leaves out partitions whose lag is unknown.
@@ -74,20 +76,20 @@ pub(crate) struct DormantBacklogs {
     pub lost: u128,
 }
 
-impl DormantBacklogs {
-    pub(crate) fn of(group: &GroupView) -> Self {
-        if group.has_dormant_backlog() {
-            let totals = &group.totals;
-            Self {
-                groups: 1,
-                unread: totals.lag,
-                is_lower_bound: totals.at_least(),
-                doubtful: totals.doubtful,
-                lost: totals.lost,
-            }
-        } else {
-            Self::default()
+impl FoldedBacklogs {
+    fn of(group: &GroupView) -> Self {
+        let totals = &group.totals;
+        Self {
+            groups: 1,
+            unread: totals.lag,
+            is_lower_bound: totals.at_least(),
+            doubtful: totals.doubtful,
+            lost: totals.lost,
         }
+    }
+
+    pub(crate) fn among<'a>(groups: impl Iterator<Item = &'a GroupView>, fold: Fold) -> Self {
+        groups.filter(|group| group.fold() == Some(fold)).map(Self::of).fold(Self::default(), Self::plus)
     }
 
     pub(crate) fn plus(self, other: Self) -> Self {
@@ -122,14 +124,22 @@ impl<'a> FromIterator<&'a TallyPart> for LastKnownHealthCounts {
 }
 
 impl GroupHealthCounts {
+    pub(crate) fn folded(&self, fold: Fold) -> FoldedBacklogs {
+        if fold == Fold::Dormant { self.dormant } else { self.found_stopped }
+    }
+
     fn count_by_severity<'a>(
         parts: impl IntoIterator<Item = &'a TallyPart>,
         rank: fn(&TallyPart) -> (Severity, Verdict),
     ) -> Self {
         let mut counts = Self::default();
         for part in parts {
+            match part.folded {
+                Some((Fold::Dormant, backlog)) => counts.dormant = counts.dormant.plus(backlog),
+                Some((Fold::FoundStopped, backlog)) => counts.found_stopped = counts.found_stopped.plus(backlog),
+                None => {}
+            }
             if part.is_dormant {
-                counts.dormant = counts.dormant.plus(part.dormant_backlog);
                 continue;
             }
             *match rank(part) {
@@ -151,13 +161,14 @@ impl TallyPart {
         let rank = group.judgement.rank();
         let rank_before_stale = group.severity_assessment().last_fresh_severity_and_verdict.unwrap_or(rank);
         let dormant = group.is_dormant();
+        let folded = group.fold().map(|fold| (fold, FoldedBacklogs::of(group)));
         let has_rebalance_storm = group.rebalances.frequency.storm.is_some();
         if dormant || !group.kind.reads_partitions() {
             return Self {
                 severity_and_verdict: rank,
                 verdict_before_data_went_stale: rank_before_stale,
                 is_dormant: dormant,
-                dormant_backlog: DormantBacklogs::of(group),
+                folded,
                 has_rebalance_storm,
                 ..Self::default()
             };
@@ -173,7 +184,7 @@ impl TallyPart {
             is_lag_lower_bound: at_least,
             doubtful_lag: group.totals.doubtful,
             is_dormant: dormant,
-            dormant_backlog: DormantBacklogs::default(),
+            folded,
             produce_and_consume_rates: rates,
             has_traffic_of_unknown_rate: lacks_rates,
             idle_members: group.idle,

@@ -115,7 +115,9 @@ fn text(clusters: &[Cluster<'_>], terminal: Option<(usize, usize)>) -> String {
     }
     let folded = paragraph(&format!("{fine} groups are OK, empty or dormant. To list them, add | less"), width);
     let dormant: String = read(clusters)
-        .filter_map(|(name, snapshot)| Some(paragraph(&format!("{name}: {}", snapshot.dormant_line()?), width)))
+        .flat_map(|(name, snapshot)| {
+            snapshot.folded_lines().map(move |line| paragraph(&format!("{name}: {line}"), width))
+        })
         .collect();
     format!("{head}{}{folded}{dormant}{closing}", table(clusters, false).text(width))
 }

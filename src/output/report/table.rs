@@ -9,7 +9,7 @@ use crate::diagnosis::cause::Advice;
 use crate::diagnosis::cause::catalog::SHARED_CAUSE;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::{Distance, Reason};
-use crate::diagnosis::view::{DormantBacklogs, GroupView, NO_GROUPS, View};
+use crate::diagnosis::view::{Fold, FoldedBacklogs, GroupView, NO_GROUPS, View};
 use crate::model::figures::plural;
 use crate::output::look::{Look, text};
 use crate::output::table::groups::{GroupRow, Groups};
@@ -18,7 +18,7 @@ use crate::output::table::partitions::{PartitionRow, Partitions};
 use crate::output::table::printed::Printed;
 use crate::output::table::slices::{SliceRow, Slices, topics_of};
 use crate::output::table::sorting::Sort;
-use crate::output::wording::dormant::dormant_backlogs;
+use crate::output::wording::folded;
 use crate::output::wording::selection::{NO_READERS, may_read_selected_topics};
 use crate::output::wording::shared_cause;
 
@@ -58,8 +58,10 @@ impl<'a> Snapshot<'a> {
         let fits = |text: &str| terminal.is_none_or(|(_, height)| text.lines().count() < height);
         let whole = self.listing(&self.groups, width, &all_advice);
         let Some((_, height)) = terminal.filter(|_| !fits(&whole) && !self.contents.partitions) else { return whole };
-        let troubled: Vec<_> = self.groups.iter().copied().filter(|group| !is_fine(group)).collect();
-        let folds = !troubled.is_empty() && self.groups.len() - troubled.len() > 1;
+        let folds_stopped = Fold::FoundStopped.applies_to(self.backlogs(Fold::FoundStopped).groups);
+        let has_row = |group: &&Arc<GroupView>| !(is_fine(group) || (folds_stopped && group.is_found_stopped()));
+        let troubled: Vec<_> = self.groups.iter().copied().filter(has_row).collect();
+        let folds = folds_stopped || (!troubled.is_empty() && self.groups.len() - troubled.len() > 1);
         let listed = if folds { &troubled } else { &self.groups };
         let folded = self.listing(listed, width, &all_advice);
         if fits(&folded) {
@@ -103,7 +105,7 @@ impl<'a> Snapshot<'a> {
         out.push_str(&paragraph(&self.head_line(), width));
         out.extend(self.nothing().map(|words| paragraph(words, width)));
         out.push_str(&self.table(groups).text(width));
-        if groups.len() < self.groups.len() {
+        if groups.len() < self.groups.len() && self.groups.iter().any(|group| is_fine(group)) {
             let folded = self.groups.iter().filter(|group| is_fine(group));
             let are = if folded.clone().all(|it| it.judgement.verdict == Verdict::Ok) {
                 "OK"
@@ -115,7 +117,7 @@ impl<'a> Snapshot<'a> {
                 width,
             ));
         }
-        out.extend(self.dormant_line().map(|line| paragraph(&line, width)));
+        out.extend(self.folded_lines().map(|line| paragraph(&line, width)));
         for (group, tables) in self.details() {
             if self.groups.len() > 1 {
                 out.extend(["\n", &paragraph(&group.id.safe(), width)]);
@@ -198,10 +200,20 @@ impl<'a> Snapshot<'a> {
         all.filter(|(_, advice)| !advice.is_from_remedy(&SHARED_CAUSE))
     }
 
-    /// The unread records of all dormant groups, whose rows a terminal may have no room for.
-    pub(super) fn dormant_line(&self) -> Option<String> {
-        let all = self.groups.iter().map(|group| DormantBacklogs::of(group)).reduce(DormantBacklogs::plus)?;
-        (all.groups > 0).then(|| dormant_backlogs(all, &self.look))
+    fn backlogs(&self, fold: Fold) -> FoldedBacklogs {
+        FoldedBacklogs::among(self.groups.iter().map(|group| &***group), fold)
+    }
+
+    /// The unread records of the groups whose rows a terminal may have no room for.
+    pub(super) fn folded_lines(&self) -> impl Iterator<Item = String> {
+        Fold::ALL.into_iter().filter_map(|fold| {
+            let all = self.backlogs(fold);
+            let line = folded::backlogs(fold, all, &self.look);
+            match fold {
+                Fold::FoundStopped => fold.applies_to(all.groups).then_some(line),
+                Fold::Dormant => (all.groups > 0).then(|| format!("{line}. Set aside with --exclude-group")),
+            }
+        })
     }
 
     pub(super) fn head_line(&self) -> String {

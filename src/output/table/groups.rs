@@ -12,7 +12,7 @@ use crate::diagnosis::forecast::LagSum;
 use crate::diagnosis::plan::Question;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::view::{GroupView, Urgency};
 use crate::model::{GroupState, Name, Probe};
 use crate::output::look::bar::spark;
 use crate::output::look::theme::Role;
@@ -162,24 +162,20 @@ impl Table for Groups {
     ];
 }
 
-/// The worst severity, then a loss within the hour, then the verdict, then the lag. A highlight lifts a group above those that are plainly OK.
+/// By [`Urgency`], and then by the lag. A highlight lifts a group above those that are plainly OK.
 fn by_verdict(group: &GroupView) -> SortKey {
-    if group.has_dormant_backlog() {
+    let (urgency, is_highlighted) = (group.urgency(), group.is_highlighted());
+    let shown = |severity| Urgency { severity, ..urgency };
+    match urgency.severity {
         // Below all live trouble and the highlights, and above the groups that are fine.
-        return SortKey::verdict((Severity::Unknown, Verdict::Ok)).then(group.shown_lag());
+        _ if group.has_dormant_backlog() => SortKey::urgency(shown(Severity::Note), group.shown_lag()),
+        _ if group.is_dormant() => SortKey::number(Some(i32::MIN)).then(group.shown_lag()),
+        severity => SortKey::urgency(
+            shown(if is_highlighted && severity == Severity::Ok { Severity::Note } else { severity }),
+            // Healthy groups keep the order of their names, whatever is in flight.
+            if is_quiet(group) { Some(u128::from(is_highlighted)) } else { group.shown_lag() },
+        ),
     }
-    if group.is_dormant() {
-        return SortKey::number(Some(i32::MIN)).then(group.shown_lag());
-    }
-    let (severity, verdict) = group.judgement.rank();
-    let is_highlighted = group.is_highlighted();
-    let severity = if is_highlighted && severity == Severity::Ok { Severity::Note } else { severity };
-    // Otherwise healthy groups keep the order of their names, whatever is in flight.
-    SortKey::urgency((severity, verdict), group.loses_records_soon).then(if is_quiet(group) {
-        Some(u128::from(is_highlighted))
-    } else {
-        group.shown_lag()
-    })
 }
 
 fn name(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {

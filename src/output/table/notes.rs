@@ -11,11 +11,12 @@ use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SKEWED_LAG};
 use crate::diagnosis::cause::{Figure, SupportingFactKind};
 use crate::diagnosis::evidence::LossDeadline;
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::view::GroupView;
+use crate::diagnosis::view::{Fold, GroupView};
 use crate::model::Problem;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::wording::figures::{count, duration, plural, round_time};
+use crate::output::wording::folded;
 use crate::output::wording::{metadata, rebalance};
 
 /// Room for two short notes.
@@ -176,7 +177,11 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
     let old = (!cx.is_fresh).then(|| Note::new(plain, OLD_DATA));
     let reason = if old.is_some() { None } else { reason };
     let deadline = if lost.is_some() || old.is_some() { None } else { deadline_note(group, cx) };
-    [old, lost, storm, idle, hash, deadline, cause, silence, reason, grows, excuse].into_iter().flatten().collect()
+    let found_stopped = group.is_found_stopped().then(|| Note::new(plain, folded::label(Fold::FoundStopped)));
+    [old, lost, storm, idle, hash, deadline, found_stopped, cause, silence, reason, grows, excuse]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 /// When a group in trouble begins to lose records, if that is within the hour.
@@ -242,6 +247,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
     let mut causes = CAUSES.iter().map(|(_, words)| *words).chain([UNEVEN_LAG, TOO_FEW_PARTITIONS, MAYBE_LONG_BATCH]);
     (lost(group).is_some() && accepts("lost"))
         || (group.loses_records_soon && accepts(LOSS))
+        || group.fold().is_some_and(|fold| accepts(folded::label(fold)))
         || (group.is_falling_behind() && accepts(LAG_GROWS))
         || (group.severity_assessment().reported_time_without_new_records().is_some() && accepts(NO_INPUT))
         || noted_excuse(group)

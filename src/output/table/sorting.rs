@@ -1,11 +1,12 @@
 //! Sorting rows by a column.
 
-use std::cmp::Ordering;
+use std::cmp::{Ordering, Reverse};
 use std::marker::PhantomData;
 
 use super::{Column, Table};
 use crate::diagnosis::evidence::{Drain, MemberForecast, Rate, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::view::Urgency;
 use crate::model::Name;
 
 /// A column to sort by, and the direction.
@@ -138,13 +139,19 @@ impl SortKey {
     }
 
     /// By severity, then by verdict. The worst counts as the largest.
-    pub(crate) fn verdict(rank: (Severity, Verdict)) -> Self {
-        Self::urgency(rank, false)
+    pub(crate) fn verdict((severity, verdict): (Severity, Verdict)) -> Self {
+        Self::number(Some(-(severity as i128 * 100 + verdict as i128)))
     }
 
-    /// The same, but a row that soon loses records comes first within its severity.
-    pub(crate) fn urgency((severity, verdict): (Severity, Verdict), loses_records_soon: bool) -> Self {
-        Self::number(Some(-(severity as i128 * 100 + verdict as i128) + 50 * i128::from(loses_records_soon)))
+    /// The most urgent counts as the largest, and of equal ones that with the most `lag`.
+    pub(crate) fn urgency(urgency: Urgency, lag: Option<u128>) -> Self {
+        let Urgency { severity, fold, loses_records_soon: Reverse(loses_soon), verdict, stopped_by } = urgency;
+        let digits = [severity as i128, fold.map_or(0, |fold| 1 + fold as i128), (!loses_soon).into(), verdict as i128];
+        let rank = digits.into_iter().fold(0, |rank, digit| 100 * rank + digit);
+        // A stop in seconds takes the upper half. It may be long before the start, and must still count above none.
+        let stop = stopped_by.0.map_or(0, |at| i128::from(at.0 / 1000) + (1 << 56));
+        let lag = lag.map_or(0, |lag| u64::try_from(lag).unwrap_or(u64::MAX).saturating_add(1));
+        Self::number(Some(-rank)).then(Some((stop << 64) + i128::from(lag)))
     }
 
     /// By the time until the lag is gone. `never` counts as the longest.

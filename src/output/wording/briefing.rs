@@ -15,7 +15,7 @@ pub(crate) fn impact(group: &GroupView, is_fresh: bool) -> String {
     }
     let condition = match (group.judgement.severity, group.judgement.verdict) {
         (Severity::Critical, _) => "is in a critical state",
-        _ if group.has_dormant_backlog() => "has not committed for over a day",
+        _ if group.has_dormant_backlog() => "is dormant",
         (Severity::Warn, _) => "needs attention",
         (Severity::Unknown, _) | (_, Verdict::Unknown) => "is in an unknown state",
         _ if group.is_dormant() => "is no longer in use",

@@ -206,7 +206,7 @@ fn first_aid(group: &GroupView, look: &Look) -> Option<String> {
         return Some(awaited.to_string());
     }
     match group.judgement.verdict {
-        _ if group.has_dormant_backlog() => Some(super::dormant::DORMANT_STEP.to_owned()),
+        _ if group.has_dormant_backlog() => Some(super::folded::DORMANT_STEP.to_owned()),
         Verdict::CatchingUp => group
             .plan_options()
             .helpful_options_best_first()

@@ -23,7 +23,7 @@ use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::view::{GroupView, View};
 use crate::input::recording::{Block, Tape};
 use crate::model::frame::{Attachment, Frame};
-use crate::model::group_id::is_throwaway;
+use crate::model::group_id::is_console_consumer;
 use crate::model::{At, GroupState, Name};
 
 /// Every poll of this time before a moment is judged. Rates, capacities and storms need less.
@@ -168,7 +168,7 @@ struct Sightings {
 impl Sightings {
     fn observe(&mut self, monitor: &Monitor) {
         // Nothing is saved of a generated id.
-        for group in monitor.view().groups.iter().filter(|group| !is_throwaway(&group.id)) {
+        for group in monitor.view().groups.iter().filter(|group| !is_console_consumer(&group.id)) {
             let Some(age) = group.time_lag.at_least() else { continue };
 
             if let Some((at, age_before)) = self.late.remove(&group.id) {

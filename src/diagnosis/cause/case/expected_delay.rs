@@ -1,7 +1,7 @@
 //! The groups whose commits are late although nothing is wrong.
 
 use crate::diagnosis::cause::Case;
-use crate::diagnosis::evidence::is_retry_topic;
+use crate::diagnosis::evidence::RetryTopic;
 use crate::diagnosis::verdict::rules;
 
 #[derive(Debug, Clone, Copy)]
@@ -17,7 +17,7 @@ impl Case<'_> {
     pub(in crate::diagnosis::cause) fn expected_delay(&self) -> Option<ExpectedDelay> {
         let reasons = &self.judgement.reasons;
         let worst = reasons.iter().find_map(|finding| self.partitions.get(finding.partition?));
-        if self.program.runs_user_code && worst.is_some_and(|partition| is_retry_topic(&partition.topic)) {
+        if self.program.runs_user_code && worst.is_some_and(|partition| RetryTopic::of(&partition.topic).is_some()) {
             return Some(ExpectedDelay::RetryTopic);
         }
         let is_standalone = reasons.iter().any(|finding| *finding.reason.rule_definition() == rules::STANDALONE);

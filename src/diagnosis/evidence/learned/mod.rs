@@ -25,8 +25,8 @@ use crate::diagnosis::tuning::{
     AGE_MARGIN, COMMIT_PAUSE_DECAY_DIVISOR, COMMIT_PAUSE_TOLERANCE_FACTOR, LEARNED_WAIT_RETENTION,
     MAX_EXCUSED_BACKLOG_AGE, USUAL_WAIT_TOLERANCE_FACTOR,
 };
-use crate::model::Wall;
 use crate::model::figures::duration;
+use crate::model::{Name, Wall};
 pub(crate) use rest::DailyDowntime;
 use saved::SavedGroup;
 use waits::WaitHistory;
@@ -34,19 +34,26 @@ pub(crate) use waits::{Wait, WaitKind};
 
 /// What lagtop has learned to be normal for one group: its commit pauses, its waits and its schedule.
 #[derive(Debug, Clone, Default)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub(crate) struct LearnedBehavior {
     usual_commit_pause: Option<UsualCommitPause>,
     pub waits: WaitHistory,
     /// The time between the runs of a periodic batch job, inferred from the group's rebalances. `__consumer_offsets`
     /// reveals this time before lagtop has watched a run.
     pub time_between_job_runs: Option<Duration>,
-    /// When the group last had members, or a consumer that assigns itself.
+    /// When lagtop last saw members or a commit.
     pub last_had_consumers_at: Option<Wall>,
+    /// Whether the group ran once and briefly, or the group of a newer instance has taken over.
+    pub is_leftover: bool,
+    /// Whether the backlog that the group has always had neither keeps its age, nor drains within a day.
+    pub is_backlog_hopeless: bool,
+    /// The observed delays of the retry topics whose names give none.
+    pub retry_delays: Vec<(Name, Duration)>,
     /// Whether a member has ever committed the log end offset. That rules out the off-by-one bug of committing the last
     /// processed offset instead of the next one.
     pub has_ever_committed_log_end: bool,
-    /// Whether the group has ever committed a record in time while none was late, except in retry topics. A backfill
-    /// and a group that delays all its records never do.
+    /// Whether the group has ever committed a record in time while none was late. A backfill and a group that
+    /// delays all its records never do.
     pub was_seen_on_time: bool,
     /// Whether the group has had members, and now commits without any.
     pub assigns_itself: bool,
@@ -98,6 +105,14 @@ impl LearnedBehavior {
         self.was_seen_on_time |= other.was_seen_on_time;
     }
 
+    /// The shortest delay that a topic's partitions show is the one that is intended.
+    pub(super) fn note_retry_delay(&mut self, topic: &Name, delay: Duration) {
+        match self.retry_delays.iter_mut().find(|(known, _)| known == topic) {
+            Some((_, known)) => *known = delay.min(*known),
+            None => self.retry_delays.push((topic.clone(), delay)),
+        }
+    }
+
     pub(super) fn forget_usual_commit_pause(&mut self) {
         self.usual_commit_pause = None;
     }
@@ -128,6 +143,8 @@ pub(crate) enum RaisedLimit {
     /// The group has twice stopped for `length` at this time of day. Its records will be `limit` old when the current
     /// stop is overdue.
     Rest { kind: WaitKind, length: Duration, limit: Duration },
+    /// The consumer of a retry topic leaves each record alone for `delay`, and `limit` is that plus `--time-lag`.
+    RetryDelay { delay: Duration, limit: Duration },
 }
 
 impl RaisedLimit {
@@ -140,16 +157,16 @@ impl RaisedLimit {
             }
             Self::Usual(_, peak) => peak.mul_f64(USUAL_WAIT_TOLERANCE_FACTOR),
             Self::Rhythm(pause) => pause.mul_f64(COMMIT_PAUSE_TOLERANCE_FACTOR) + AGE_MARGIN,
-            Self::Rest { limit, .. } => limit,
+            Self::Rest { limit, .. } | Self::RetryDelay { limit, .. } => limit,
         }
     }
 
-    /// The cause and the length of the past waits that justify this limit; `None` if the group's usual pause between
-    /// commits justifies it instead.
+    /// The cause and the length of the past waits that justify this limit; `None` if a rhythm or a retry
+    /// delay justifies it instead.
     pub(crate) fn usual_wait(self) -> Option<(WaitKind, Duration)> {
         match self {
             Self::Usual(kind, length) | Self::Rest { kind, length, .. } => Some((kind, length)),
-            Self::Rhythm(_) => None,
+            Self::Rhythm(_) | Self::RetryDelay { .. } => None,
         }
     }
 }
@@ -165,6 +182,7 @@ impl fmt::Display for RaisedLimit {
                 write!(f, "its commits are up to {} apart", duration(pause))
             }
             Self::Rest { length, .. } => write!(f, "it has twice rested for about {} in these hours", duration(length)),
+            Self::RetryDelay { delay, .. } => write!(f, "its retry topic delays records by {}", duration(delay)),
         }
     }
 }

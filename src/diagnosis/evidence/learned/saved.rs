@@ -31,6 +31,15 @@ pub(crate) struct SavedGroup {
     /// When lagtop last saw a consumer in the group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     alive: Option<Wall>,
+    /// Whether the group ran once and briefly, or the group of a newer instance has taken over.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    leftover: bool,
+    /// Whether the backlog that the group has always had neither keeps its age, nor drains within a day.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    hopeless: bool,
+    /// The observed delays of the retry topics whose names give none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    retry_delays: Vec<(Name, Seconds)>,
     /// Whether the group has ever committed the end offset of a partition.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     reached_end: bool,
@@ -77,7 +86,7 @@ pub(crate) struct SavedGroup {
     /// When the group's topics last received a record. This is saved only for a group with a `max-silence`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_input: Option<LastProducedRecord>,
-    /// The topics whose last subscribed member left outside a deployment, or read no other topic.
+    /// The topics whose last subscribed member has left, and read no other topic.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lost_listeners: Vec<Name>,
     /// Whether the group disappeared from the cluster while its health was critical. `seen` is then the time of that.
@@ -232,6 +241,9 @@ impl SavedGroup {
         Self {
             seen,
             alive: learned.last_had_consumers_at,
+            leftover: learned.is_leftover,
+            hopeless: learned.is_backlog_hopeless,
+            retry_delays: learned.retry_delays.iter().map(|(topic, delay)| (topic.clone(), (*delay).into())).collect(),
             reached_end: learned.has_ever_committed_log_end,
             was_on_time: learned.was_seen_on_time,
             assigns_itself: learned.assigns_itself,
@@ -360,7 +372,9 @@ impl SavedGroup {
             return true;
         }
         let lowest = (0..self.waits.len()).min_by_key(|index| self.waits[*index].1.0);
-        lowest.map(|index| self.waits.remove(index)).is_some() || self.lost_listeners.pop().is_some()
+        lowest.map(|index| self.waits.remove(index)).is_some()
+            || self.lost_listeners.pop().is_some()
+            || self.retry_delays.pop().is_some()
     }
 
     /// Whether the saved group holds anything that could change the group's time lag limit.
@@ -437,6 +451,9 @@ impl From<SavedGroup> for LearnedBehavior {
             waits,
             time_between_job_runs: None,
             last_had_consumers_at: saved.alive,
+            is_leftover: saved.leftover,
+            is_backlog_hopeless: saved.hopeless,
+            retry_delays: saved.retry_delays.iter().map(|(topic, delay)| (topic.clone(), (*delay).into())).collect(),
             has_ever_committed_log_end: saved.reached_end,
             was_seen_on_time: saved.was_on_time,
             assigns_itself: saved.assigns_itself,

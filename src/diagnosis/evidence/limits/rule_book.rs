@@ -100,6 +100,8 @@ pub(crate) struct GroupSettings {
     pub program: Option<&'static Program>,
     /// Whether the user has selected the group by a pattern other than `*`.
     pub is_explicitly_selected: bool,
+    /// Whether that pattern is the group's exact id.
+    pub is_named_exactly: bool,
     /// Whether the user has given the group's exact id, or a limit for it. Time alone then abandons none of its topics.
     /// A bare `prod-*` does not count: it only selects, and matches groups whose old topics the user does not know.
     pub is_named_or_limited: bool,
@@ -258,6 +260,7 @@ impl RuleBook {
             auto_offset_reset_duration: None,
             program: last().find_map(|rule| rule.program),
             is_explicitly_selected: last().any(|rule| rule.marks_groups_as_important()),
+            is_named_exactly: last().any(|rule| rule.marks_groups_as_important() && !rule.group_id_glob.has_wildcard()),
             is_named_or_limited: last().any(|rule| {
                 rule.marks_groups_as_important()
                     && (has_lag_limit || rule.has_limit() || !rule.group_id_glob.has_wildcard())

@@ -69,8 +69,7 @@ pub(crate) struct RecoveryPoll {
     pub is_late: bool,
     /// Whether the late records all keep a steady age.
     pub is_steady: bool,
-    /// Whether the group was seen to commit on time, or has a limit of its own. Any other may be a backfill or the
-    /// reader of a retry topic, and so need not get on time.
+    /// False if the late records are spared, as those of a backfill or of a fixed delay are.
     pub must_be_on_time: bool,
     /// Whether the user gave the group a limit of its own.
     pub has_own_limit: bool,

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{AgeTrend, Dormancy, PartitionEvidence, PartitionPoll};
+use super::{AgeTrend, PartitionEvidence, PartitionPoll};
 use crate::diagnosis::evidence::{Direction, TimeLag};
 
 /// If at least half of a topic's partitions have a steady time lag, marks its other partitions with a similar time lag
@@ -40,15 +40,12 @@ pub(super) fn spread_steady_time_lag_across_topic(
     }
 }
 
-/// Attributes a consumer crash loop only to the partitions that lost the most owners. If the group is no longer in use,
-/// marks all its partitions as dormant.
-pub(super) fn settle_crash_loops_and_dormancy(evidence: &mut [PartitionEvidence], dormancy: Option<Dormancy>) {
+/// Attributes a consumer crash loop only to the partitions that lost the most owners.
+pub(super) fn settle_crash_loops(evidence: &mut [PartitionEvidence]) {
     // An owner that dies at one record also stops its other partitions, but those get other owners, too.
-    let most_owners = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max();
-    if most_owners.is_some() || dormancy.is_some() {
+    if let Some(most_owners) = evidence.iter().filter_map(|partition| partition.signs.crash_loop).max() {
         for PartitionEvidence { signs, .. } in evidence {
-            signs.crash_loop = signs.crash_loop.filter(|owners| Some(*owners) == most_owners);
-            signs.dormancy = dormancy;
+            signs.crash_loop.take_if(|owners| *owners != most_owners);
         }
     }
 }

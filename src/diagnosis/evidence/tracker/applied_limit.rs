@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use super::consumer::{ConsumerKind, ConsumerState};
 use super::track::PartitionReading;
-use super::{AgeTrend, GroupPoll, PollContext, TimeLagLimit, waits};
-use crate::diagnosis::evidence::Direction;
+use super::{AgeTrend, GroupPoll, PartitionPoll, PollContext, TimeLagLimit, waits};
 use crate::diagnosis::evidence::learned::{DailyDowntime, LearnedBehavior, RaisedLimit, WaitKind};
+use crate::diagnosis::evidence::{Direction, RetryTopic};
 use crate::diagnosis::tuning::{FIRST_COMMIT_OVERDUE_AFTER, MAX_EXCUSED_BACKLOG_AGE, MIN_RARE_COMMIT_INTERVAL};
+use crate::model::Name;
 
 /// A group's configured time lag limit, and the group's usual delays that may raise that limit, as of one poll.
 pub(super) struct GroupLimits {
@@ -16,6 +17,8 @@ pub(super) struct GroupLimits {
     /// The length of the group's usual wait of each kind, indexed by [`WaitKind`].
     usual_waits: [Option<Duration>; 3],
     daily_downtimes: Vec<DailyDowntime>,
+    /// The group's retry topics, each with its delay if that is known.
+    retry_delays: Vec<(Name, Option<Duration>)>,
 }
 
 /// A commit that stands still although records wait.
@@ -42,9 +45,37 @@ pub(super) struct AppliedLimit {
 }
 
 impl GroupLimits {
-    pub(super) fn from_learned_and_configured(learned: &LearnedBehavior, poll: &GroupPoll<'_>) -> Self {
-        let usual_waits = WaitKind::ALL.map(|kind| learned.usual_wait_length(kind));
-        Self { configured: poll.time_lag_limit, usual_waits, daily_downtimes: learned.waits.daily_downtimes() }
+    pub(super) fn from_learned_and_configured(
+        learned: &LearnedBehavior,
+        poll: &GroupPoll<'_>,
+        partitions: &[PartitionPoll<'_>],
+    ) -> Self {
+        let topics = partitions.chunk_by(|a, b| a.topic == b.topic).map(|same| same[0].topic);
+        let retry_delays = topics.filter_map(|topic| {
+            let observed = || learned.retry_delays.iter().find(|(known, _)| known == topic).map(|(_, delay)| *delay);
+            Some((topic.clone(), RetryTopic::of(topic)?.delay.or_else(observed)))
+        });
+        Self {
+            configured: poll.time_lag_limit,
+            usual_waits: WaitKind::ALL.map(|kind| learned.usual_wait_length(kind)),
+            daily_downtimes: learned.waits.daily_downtimes(),
+            retry_delays: retry_delays.collect(),
+        }
+    }
+
+    pub(super) fn is_retry_delay_unknown(&self, topic: &Name) -> bool {
+        self.retry_delays.iter().any(|(retry_topic, delay)| retry_topic == topic && delay.is_none())
+    }
+
+    /// How long the records of a topic are meant to wait. Nothing raises a group's own limit.
+    pub(super) fn retry_delay(&self, topic: &Name) -> Duration {
+        let found = self.retry_delays.iter().find(|(retry_topic, _)| retry_topic == topic);
+        if self.configured.is_group_specific() { Duration::ZERO } else { found.and_then(|it| it.1).unwrap_or_default() }
+    }
+
+    fn limit_for_retry_topic(&self, topic: &Name) -> Option<RaisedLimit> {
+        let delay = self.retry_delay(topic);
+        (!delay.is_zero()).then(|| RaisedLimit::RetryDelay { delay, limit: delay + self.configured.max_time_lag() })
     }
 
     fn is_raised_by(&self, learned: RaisedLimit) -> bool {
@@ -90,6 +121,7 @@ impl GroupLimits {
         let pauses = [
             self.limit_for_wait_kind(WaitKind::Pause),
             self.limit_for_daily_downtime(WaitKind::Pause, reading, context),
+            self.limit_for_retry_topic(reading.poll.topic),
         ];
         pauses.into_iter().flatten().map(RaisedLimit::max_time_lag).fold(by_commits, Duration::max)
     }
@@ -120,6 +152,8 @@ impl GroupLimits {
         } else {
             self.limit_from_usual_waits(reading, owner, standstill, context)
         };
+        let raised =
+            raised.into_iter().chain(self.limit_for_retry_topic(reading.poll.topic)).max_by_key(|it| it.max_time_lag());
         // Runs that commit nothing are failed starts.
         let run_period = self.usual_waits[WaitKind::Absence as usize]
             .filter(|usual| TimeLagLimit::is_normal_gap_between_job_runs(*usual, standstill.unexplained_stall_time))

@@ -14,7 +14,7 @@ impl Tracker {
     /// A fresh tracker for replaying the group's history, which keeps the group's learned behavior. Without that, the
     /// replay would mistake the gap between a job's runs for an outage.
     pub(crate) fn for_replay(&self) -> Self {
-        Self { learned: self.learned.clone(), ..Self::default() }
+        Self { learned: self.learned.clone(), usage: self.usage.clone(), ..Self::default() }
     }
 
     /// After a replay of history, copies from the previous tracker what the replay cannot reconstruct: member
@@ -23,7 +23,6 @@ impl Tracker {
         self.has_committed |= earlier.has_committed;
         self.learned.has_ever_committed_log_end = earlier.learned.has_ever_committed_log_end;
         self.start_position = self.start_position.combined_with(earlier.start_position);
-        self.usage = earlier.usage.clone();
         let replayed_ledger = std::mem::replace(&mut self.ledger, earlier.ledger.clone());
         self.ledger.add_replayed(replayed_ledger);
         self.longest_job = earlier.longest_job;

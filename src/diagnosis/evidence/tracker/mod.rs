@@ -20,7 +20,9 @@
 //! | `across_partitions` | what only several partitions together show |
 //! | `schedule` | whether a group that comes and goes is a scheduled job |
 //! | `start` | where the group begins in a partition without a commit |
-//! | `usage` | dormant groups, and expired offsets |
+//! | `standing_backlog` | whether a group that has always been late will ever catch up |
+//! | `usage` | a group's comings and goings, and its expired offsets |
+//! | `duty` | whether the group is meant to be on time |
 //! | `carry_over` | what outlasts a replay of the past or a restart |
 //!
 //! Each entry uses only those above it.
@@ -31,6 +33,7 @@ mod backlog_direction;
 mod carry_over;
 mod commit_stall;
 mod consumer;
+mod duty;
 mod member_phase;
 mod partition_evidence;
 mod poll;
@@ -39,6 +42,7 @@ mod recovery_share;
 mod retention_risk;
 mod schedule;
 mod signs;
+mod standing_backlog;
 mod start;
 mod time_lag_limit;
 mod track;
@@ -49,8 +53,8 @@ mod waits;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-pub(crate) use signs::{AgeTrend, Away, Between, Committed, Dormancy, PartitionRates, Rewound, Skip};
-pub use signs::{CommitSigns, SkipCause};
+pub(crate) use signs::{AgeTrend, Away, Between, Committed, PartitionRates, Rewound, Skip};
+pub use signs::{CommitSigns, Dormancy, Duty, SkipCause};
 
 use super::freshness::Looks;
 use super::learned::saved::SavedGroup;
@@ -63,7 +67,7 @@ use crate::diagnosis::tuning::{
     COMMIT_GRACE, MAX_RECONNECT_TIME, PAGES_AFTER, SHORTEST, SKIP_WARNING_DURATION, THROUGHPUT_DROP_RATIO,
 };
 use crate::model::{At, GroupKind, GroupState, Name, Wall};
-use across_partitions::{settle_crash_loops_and_dormancy, spread_steady_time_lag_across_topic};
+use across_partitions::{settle_crash_loops, spread_steady_time_lag_across_topic};
 use applied_limit::GroupLimits;
 use consumer::ConsumerTracker;
 use consumer::silence::{self, LongestJob};
@@ -136,8 +140,8 @@ pub(crate) struct GroupEvidence {
     pub standalone_workload: Workload,
     /// Measured only while the group has the backlog of an incident.
     pub backlog: GroupBacklog,
-    /// Whether lagtop, or a process before it, has seen the group commit on time.
-    pub was_seen_on_time: bool,
+    /// The latest time at which a group without consumers can have stopped.
+    pub stopped_by: Option<At>,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
     /// The greatest likely age among the records whose age is known only as a lower bound.
@@ -248,7 +252,8 @@ impl Tracker {
                 consumer.program = Program::of_library(library);
             }
             let state = consumer.observe(owned, member, &mut self.ledger, &context);
-            has_committed_fresh_record |= state.has_committed_fresh_record(poll);
+            has_committed_fresh_record |= !self.learned.was_seen_on_time
+                && owned.iter().any(|reading| waits::has_committed_on_time(reading, &context));
             for reading in owned.iter_mut() {
                 confirmed_pause = confirmed_pause.max(reading.learn_from_commit(state.pace(), &context));
             }
@@ -302,7 +307,7 @@ impl Tracker {
             let elapsed = context.commits_read_at.since(context.previous_read_at.unwrap_or(context.commits_read_at));
             self.learned.observe_commit_pause(pause, elapsed, !poll.is_history_replay, wall);
         }
-        self.learned.was_seen_on_time |= has_committed_fresh_record && waits::is_none_open(&readings);
+        self.learned.was_seen_on_time |= has_committed_fresh_record && waits::is_none_open(&readings, &context);
         if !poll.is_history_replay {
             waits::update_uptime(&readings, &mut self.learned, &context);
         }
@@ -322,24 +327,20 @@ impl Tracker {
             .map(|(zero, newest)| zero.at(poll.now).since(newest));
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
         let likely_time_lag = readings.iter().filter_map(|reading| reading.interpolated_time_lag(poll.now)).max();
+        if has_backlog {
+            spread_steady_time_lag_across_topic(&mut evidence, partitions, time_lag);
+        }
+        settle_crash_loops(&mut evidence);
+        let stopped_by = self.assign_duties(&readings, &mut evidence, last_commit_age, &context);
         self.topics = topics;
         if !poll.description.members.is_empty() || poll.configured_program.is_some() {
             self.observe_default_start(poll);
         }
-        if has_backlog {
-            spread_steady_time_lag_across_topic(&mut evidence, partitions, time_lag);
-        }
-        let has_reader =
-            evidence.iter().any(|partition| partition.signs.unheld || partition.signs.run_period.is_some());
-        settle_crash_loops_and_dormancy(
-            &mut evidence,
-            self.observe_usage(poll, has_reader, last_commit_age, context.newest_commit_timestamp),
-        );
         let of_group = GroupEvidence {
             workloads: self.complete_workloads(workloads, poll),
             standalone_workload,
             backlog,
-            was_seen_on_time: self.learned.was_seen_on_time,
+            stopped_by,
             last_commit_age,
             likely_time_lag,
             job_time: context.job_time,
@@ -380,7 +381,7 @@ impl Tracker {
             newest_commit_timestamp: partitions.iter().filter_map(|partition| partition.commit?.recorded).max(),
             usual_commit_pause: self.learned.usual_commit_pause(),
             job_time: self.longest_job.map_or(Duration::ZERO, LongestJob::allowed_time),
-            limits: GroupLimits::from_learned_and_configured(&self.learned, poll),
+            limits: GroupLimits::from_learned_and_configured(&self.learned, poll, partitions),
             wait_open_before_restart: resumed.and_then(|saved| {
                 Some((saved.open_wait()?, poll.session_start_time.unwrap_or_default().when(saved.seen)))
             }),

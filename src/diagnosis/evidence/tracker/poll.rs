@@ -48,6 +48,10 @@ pub(crate) struct GroupPoll<'a> {
     pub time_lag_limit: TimeLagLimit,
     /// Whether the user has selected the group by a pattern other than `*`.
     pub is_explicitly_selected: bool,
+    /// Whether the user has selected the group by its exact id.
+    pub is_named_exactly: bool,
+    /// Returns whether somebody misses the records of a partition whose topic has no subscriber.
+    pub is_topic_missed: &'a dyn Fn(&PartitionPoll<'_>) -> bool,
     /// Whether the group has an incident that has been open for long enough to have triggered an alert.
     pub has_lasting_incident: bool,
     /// When the group's incident began, if it is open or may still reopen.

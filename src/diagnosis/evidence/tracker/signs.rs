@@ -86,8 +86,7 @@ pub struct CommitSigns {
     pub crash_loop: Option<usize>,
     /// The time from run to run, if the group is a job that comes and goes.
     pub run_period: Option<Duration>,
-    /// Why the group counts as no longer used; `None` if it is in use.
-    pub dormancy: Option<Dormancy>,
+    pub duty: Duty,
     /// Whether the group was ever seen with a commit, in any partition.
     pub group_committed: bool,
     /// Whether lagtop fetched at the committed offset and found a real record, as opposed to a transaction marker. For
@@ -137,13 +136,42 @@ pub enum AgeTrend {
     Unsettled,
 }
 
-/// Why a group counts as no longer used.
+/// Whether a group is meant to be on time in a partition. `tracker/duty.rs` decides that.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Duty {
+    /// The user has named the group, or lagtop has seen it run. Its stop pages.
+    #[default]
+    InService,
+    /// In service, but never seen on time. It is spared while its age is constant, or its backlog drains within a day.
+    AlwaysLate {
+        is_spared: bool,
+    },
+    /// In service, but it has dropped this topic, which never pages.
+    Unsubscribed,
+    /// It stopped within the day before lagtop began, or at an unknown time. Such groups share an alert.
+    FoundStopped,
+    Dormant(Dormancy),
+}
+
+impl Duty {
+    pub(crate) fn dormancy(self) -> Option<Dormancy> {
+        if let Self::Dormant(dormancy) = self { Some(dormancy) } else { None }
+    }
+
+    pub(crate) fn is_dormant(self) -> bool {
+        self.dormancy().is_some()
+    }
+}
+
+/// Why nobody is expected to start a group again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Dormancy {
-    /// The group has had no members or commits for this long.
-    Unused(Duration),
-    /// The group id was generated for a single run.
-    Throwaway,
+    /// It had stopped over a day before lagtop began, and has been stopped for at least this long.
+    StoppedFor(Duration),
+    /// It ran once and briefly, or the group of a newer instance has taken over.
+    Leftover,
+    /// A console consumer generated its id.
+    Console,
 }
 
 /// A commit that leapt over records that no consumer read.

@@ -33,6 +33,11 @@ impl TimeLagLimit {
         matches!(self, Self::Own(_))
     }
 
+    /// How long the records are meant to wait, because they are in a retry topic.
+    pub(crate) fn retry_delay(self) -> Duration {
+        if let Self::Raised(RaisedLimit::RetryDelay { delay, .. }) = self { delay } else { Duration::ZERO }
+    }
+
     /// Whether the limit was learned from backlogs of running consumers, and not from a job or a rhythm.
     pub(crate) fn is_usual_backlog(self) -> bool {
         matches!(self, Self::Raised(RaisedLimit::Usual(WaitKind::Backlog, _)))

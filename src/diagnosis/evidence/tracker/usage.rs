@@ -1,31 +1,36 @@
-//! Whether a group is still in use, and what it had not read when its offsets expired.
+//! What lagtop remembers of a group's comings and goings, and what it had not read when its offsets expired.
 
-use std::time::Duration;
-
+use super::Tracker;
+use super::standing_backlog::StandingBacklog;
 use super::track::PartitionTrack;
-use super::{Dormancy, GroupPoll, Tracker};
 use crate::diagnosis::evidence::ledger::Ledger;
-use crate::diagnosis::tuning::{DORMANT_AFTER, MAX_CHANGE_TO_INCIDENT_DELAY};
-use crate::model::group_id::is_throwaway;
-use crate::model::{At, GroupState, Name, Wall};
+use crate::diagnosis::tuning::MAX_CHANGE_TO_INCIDENT_DELAY;
+use crate::model::{At, Name, Wall};
 
-/// What lagtop remembers to decide whether a group is still in use.
+/// What lagtop remembers to decide a group's [duty](super::duty).
 #[derive(Debug, Clone, Default)]
 pub(crate) struct GroupUsage {
     /// When lagtop first polled the group.
-    first_seen_at: Option<Wall>,
-    /// Whether another group with a generated id has replaced this group.
-    pub is_replaced_by_newer_group: bool,
-    /// The timestamp of the group's newest commit, and when a poll last reported that timestamp.
-    newest_commit: Option<(Wall, At)>,
+    pub(super) first_seen_at: Option<Wall>,
+    /// Set for a group that lagtop saw appear, for as long as it may be a leftover.
+    pub(super) first_run: Option<FirstRun>,
+    pub(super) stopped_by_commit: Option<At>,
+    pub(super) stopped_by_records: Option<At>,
+    pub(super) standing_backlog: StandingBacklog,
     /// Whether commits have expired or were deleted while records waited behind them.
     has_lost_commits_with_lag: bool,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum FirstRun {
+    Began(At),
+    Ended(At),
 }
 
 /// What lagtop remembers about a deleted group, in case it returns.
 #[derive(Debug, Clone)]
 pub(crate) struct DeletedGroup {
-    usage: GroupUsage,
+    first_seen_at: Option<Wall>,
     ledger: Ledger,
 }
 
@@ -36,46 +41,11 @@ impl GroupUsage {
 }
 
 impl Tracker {
-    /// Updates the group's usage with one poll, and returns why the group is dormant, if it is. `has_reader` says that
-    /// a consumer commits without being a member.
-    pub(super) fn observe_usage(
-        &mut self,
-        poll: &GroupPoll<'_>,
-        has_reader: bool,
-        last_commit_age: Duration,
-        newest_commit: Option<Wall>,
-    ) -> Option<Dormancy> {
-        let is_alive = has_reader || !poll.description.members.is_empty();
-        if !poll.is_history_replay {
-            let now = poll.wall_time_at(poll.now);
-            self.usage.first_seen_at.get_or_insert(now);
-            self.usage.is_replaced_by_newer_group &= !is_alive;
-            self.usage.newest_commit = newest_commit.map(|time| (time, poll.now)).or(self.usage.newest_commit);
-            self.learned.last_had_consumers_at = is_alive.then_some(now).or(self.learned.last_had_consumers_at);
+    /// Notes that the cluster lists this group for the first time, after it had listed all others.
+    pub(crate) fn note_appearance(&mut self, now: At) {
+        if self.usage.first_seen_at.is_none() && self.learned.state_before_restart.is_none() {
+            self.usage.first_run = Some(FirstRun::Began(now));
         }
-        if is_alive || poll.description.state != GroupState::Empty {
-            return None;
-        }
-        // No consumer comes back to a generated id, so there is nothing that could end its incident.
-        if self.usage.is_replaced_by_newer_group || is_throwaway(poll.id) {
-            return Some(Dormancy::Throwaway);
-        }
-        let last_commit_age = last_commit_age.max(self.remembered_commit_age(poll).unwrap_or_default());
-        let unused_for = last_commit_age.min(poll.time_since_rebalance().unwrap_or(Duration::MAX));
-        // A service that died on Friday looks retired on Sunday. Time alone must not resolve its page.
-        let is_missed =
-            self.learned.last_had_consumers_at.is_some() || poll.is_explicitly_selected || poll.has_lasting_incident;
-        (unused_for >= DORMANT_AFTER && !is_missed).then_some(Dormancy::Unused(unused_for))
-    }
-
-    /// The age of the group's newest commit as remembered from an earlier poll; `None` if a commit has moved since.
-    /// After the collector restarts, commit times are unknown until it has read `__consumer_offsets`, and a long-unused
-    /// group would otherwise seem to have just stopped.
-    fn remembered_commit_age(&self, poll: &GroupPoll<'_>) -> Option<Duration> {
-        let (committed, known_at) = self.usage.newest_commit?;
-        let has_moved =
-            self.topics.iter().flat_map(|(_, tracks)| tracks).any(|track| track.commit_moved_at > Some(known_at));
-        (!has_moved).then(|| poll.wall_time_at(poll.now).since(committed))
     }
 
     /// Whether another group may be this group's successor, as when each run generates a new group id. `other` is when
@@ -119,14 +89,17 @@ impl Tracker {
         self.topics.iter().filter(move |(_, tracks)| tracks.iter().any(has_late_backlog)).map(|(topic, _)| topic)
     }
 
-    /// `None` if the group had read everything, or was replaced.
+    /// `None` if the group had read everything, or is a leftover.
     pub(crate) fn into_deleted_group(mut self) -> Option<DeletedGroup> {
         self.expire_topics(|_| true);
-        (self.usage.has_lost_commits_with_lag && !self.usage.is_replaced_by_newer_group)
-            .then(|| DeletedGroup { usage: self.usage, ledger: self.ledger.without_running_total() })
+        (self.usage.has_lost_commits_with_lag && !self.learned.is_leftover).then(|| DeletedGroup {
+            first_seen_at: self.usage.first_seen_at,
+            ledger: self.ledger.without_running_total(),
+        })
     }
 
     pub(crate) fn continue_deleted_group(&mut self, group: DeletedGroup) {
-        (self.usage, self.ledger) = (GroupUsage { has_lost_commits_with_lag: false, ..group.usage }, group.ledger);
+        (self.usage, self.ledger) =
+            (GroupUsage { first_seen_at: group.first_seen_at, ..GroupUsage::default() }, group.ledger);
     }
 }

@@ -6,7 +6,6 @@ use std::time::Duration;
 use super::consumer::{ConsumerKind, ConsumerState};
 use super::track::PartitionReading;
 use super::{PartitionEvidence, PollContext};
-use crate::diagnosis::evidence::is_retry_topic;
 use crate::diagnosis::evidence::learned::{LearnedBehavior, RaisedLimit, Wait, WaitKind};
 
 /// The partition's ongoing period of high time lag, which may have begun before lagtop restarted.
@@ -37,7 +36,8 @@ pub(super) fn update_waits(
 ) {
     let (group, limit) = (context.poll, context.poll.thresholds.time_lag);
     let is_young = |reading: &PartitionReading<'_>| {
-        reading.time_lag.is_at_most(limit / 2) || reading.lag_may_be_transaction_marker
+        reading.time_lag.is_at_most(limit / 2 + context.limits.retry_delay(reading.poll.topic))
+            || reading.lag_may_be_transaction_marker
     };
     let has_caught_up = |reading: &PartitionReading<'_>| {
         (is_young(reading) || reading.has_caught_up(context))
@@ -60,17 +60,26 @@ pub(super) fn update_waits(
                     learned.waits.learn_from_ended_wait(wait, limit, group.wall_time_at(group.now));
                 }
             });
-        } else if let Some(age) = age.filter(|age| *age > limit) {
+        } else if let Some(age) = age.filter(|age| *age > limit + context.limits.retry_delay(reading.poll.topic)) {
             let wait = extend_wait(open_wait(reading, context), reading, evidence, age, owner, context);
             reading.track.lagging_or_unassigned_state.to_mut().open_wait = wait;
         }
     }
 }
 
-/// Whether the group has caught up in all partitions whose records have been late, and are not meant to wait.
-pub(super) fn is_none_open(readings: &[PartitionReading<'_>]) -> bool {
+/// Whether this poll's commit covers a record that was not late yet. The lag after a commit does not show that: the
+/// reader of a quiet topic has none either, however long it waits.
+pub(super) fn has_committed_on_time(reading: &PartitionReading<'_>, context: &PollContext<'_>) -> bool {
+    let limit = context.poll.thresholds.time_lag + context.limits.retry_delay(reading.poll.topic);
+    reading.newest_committed_record_age(context.poll.now).is_some_and(|age| age <= limit)
+}
+
+/// Whether the group has caught up in all partitions whose records have been late, and may not be meant to wait.
+pub(super) fn is_none_open(readings: &[PartitionReading<'_>], context: &PollContext<'_>) -> bool {
     readings.iter().all(|reading| {
-        reading.track.lagging_or_unassigned_state.open_wait.is_none() || is_retry_topic(reading.poll.topic)
+        reading.track.lagging_or_unassigned_state.open_wait.is_none()
+            || reading.poll.facts.subscribed == Some(false)
+            || context.limits.is_retry_delay_unknown(reading.poll.topic)
     })
 }
 

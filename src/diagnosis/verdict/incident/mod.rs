@@ -9,7 +9,7 @@ use std::time::Duration;
 use super::{Finding, Judgement, Position, Reason, Silence, Unresolved};
 use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedIncident, SavedPromise};
 use crate::diagnosis::evidence::recovery::{Promise, Recovery, RecoveryEvent};
-use crate::diagnosis::evidence::{HiddenTopic, PartitionEvidence, PartitionLag, TimeLag};
+use crate::diagnosis::evidence::{Duty, HiddenTopic, PartitionEvidence, PartitionLag, TimeLag};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{COMPLETE, INCIDENT_REOPEN_WINDOW, PAGES_AFTER};
 use crate::model::{At, Name, Wall};
@@ -268,7 +268,10 @@ impl Incidents {
         for (index, judged) in partitions.enumerate().filter(|(_, judged)| !is_hidden(judged.topic, hidden)) {
             let found =
                 before.binary_search_by(|open| (&open.topic, open.partition).cmp(&(judged.topic, judged.partition)));
-            let open = found.ok().map(|index| &before[index]);
+            // While a group has no members, all its topics page. It may come back without one of them.
+            let is_dropped = judged.evidence.signs.duty == Duty::Unsubscribed;
+            let open =
+                found.ok().map(|index| &before[index]).filter(|open| !is_dropped || open.severity >= Severity::Warn);
             let paging = judged.is_held_by_page.then(|| TroubledPartition::paging(open, &judged, now));
             let open = paging.as_ref().or(open);
             if let Some((open, unresolved)) =

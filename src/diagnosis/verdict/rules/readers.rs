@@ -24,11 +24,11 @@ declare! {
     NO_OWNER = "no_owner", "STOPPED", "critical",
         "No member owns the partition, although the group subscribes to its topic. If the partition has no lag, the \
          verdict stays OK.";
-    // Late records are critical if the last reader left while the other members stayed and none joined. They are a
-    // warning if a deployment may have dropped the topic.
+    // Late records are critical if the user has named the group, or a member that read only this topic has died.
+    // Otherwise they are a warning.
     NOT_SUBSCRIBED = "not_subscribed", "STOPPED", "critical",
         "Records are waiting in a topic to which [no member subscribes any \
-         more](#dormant-groups-and-abandoned-topics).";
+         more](#topics-without-a-subscriber).";
     // The commit must have advanced twice, or once if the group never had members.
     STANDALONE = "standalone", "any", "ok",
         "The group commits although it has no members, so its consumers assign themselves their partitions. Other \
@@ -36,12 +36,9 @@ declare! {
     BETWEEN_RUNS = "between_runs", "OK", "note",
         "The group has no members, but lagtop has [learned](#the-limit) that it is a job whose next run is not \
          overdue.";
-    // These ids count as generated: `console-consumer-`, `perf-consumer-`, `spark-kafka-source-`,
-    // `spark-kafka-relation-`, `anonymous.`, transient ksqlDB queries, and an id with a UUID if a newer group reads the
-    // same topics and its id differs only in the UUID.
     DORMANT = "dormant", "STOPPED", "warn",
-        "Records are waiting for a [dormant](#dormant-groups-and-abandoned-topics) group. A group with a generated \
-         id, such as a console consumer, gets only a note.";
+        "Records are waiting for a [dormant](#which-groups-must-be-on-time) group. A console consumer gets only a \
+         note.";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,9 +55,8 @@ pub enum Readers {
     /// The group is a scheduled job that has no members now, and whose next run is not overdue. `period` is the usual
     /// wait for a run.
     BetweenRuns { period: Duration },
-    /// The group has long been unused. `unused_for` is `None` if the group id shows that a tool generated it for a
-    /// single run.
-    Dormant { lag: Records, unused_for: Option<Duration> },
+    /// Nobody is expected to start the group again.
+    Dormant { lag: Records, dormancy: Dormancy },
 }
 
 /// Reports a group that is a scheduled job and has no members between two runs; `None` for any other group.
@@ -72,14 +68,12 @@ pub(in crate::diagnosis::verdict) fn find_scheduled_job_between_runs(partition: 
     Some(Finding::new(Severity::Note, Verdict::Ok, Readers::BetweenRuns { period }))
 }
 
-/// Reports unread records in a group that has long been unused; `None` if the group is in use.
+/// Reports unread records in a dormant group; `None` for any other group.
 pub(in crate::diagnosis::verdict) fn find_dormant_group(partition: &RuleInput<'_>) -> Option<Finding> {
-    let (severity, unused_for) = match partition.signs.dormancy? {
-        // Only its owner can tell a retired group from a service that died unnoticed.
-        Dormancy::Unused(time) => (Severity::Warn, Some(time)),
-        Dormancy::Throwaway => (Severity::Note, None),
-    };
-    Some(Finding::new(severity, Verdict::Stopped, Readers::Dormant { lag: partition.unread_records(), unused_for }))
+    let dormancy = partition.signs.duty.dormancy()?;
+    // Only its owner can tell a retired group from a service that died unnoticed.
+    let severity = if dormancy == Dormancy::Console { Severity::Note } else { Severity::Warn };
+    Some(Finding::new(severity, Verdict::Stopped, Readers::Dormant { lag: partition.unread_records(), dormancy }))
 }
 
 /// Reports unread records that no consumer is there to read; `None` if the partition has or may have a consumer. The
@@ -102,15 +96,13 @@ pub(in crate::diagnosis::verdict) fn find_missing_consumer(
     // A consumer that assigns itself shows only by its commits, and those may be rare.
     let may_still_commit =
         commit.watched <= commit.patience && partition.last_commit_age <= MAX_ASSUMED_COMMIT_INTERVAL;
-    let (severity, reason) = match partition.ownership {
+    let reason = match partition.ownership {
         Owner::NoMembers { ever: false } if may_still_commit => {
             return Some(distance::watched_too_briefly_finding(commit.watched));
         }
-        Owner::NoMembers { .. } => (severity, Readers::NoMembers { lag, growing: commit.arrives }),
-        Owner::Nobody { subscribed: true } => (severity, Readers::NoOwner { lag }),
-        Owner::LastSubscriberLeft => (severity, Readers::NotSubscribed { lag }),
-        // The subscription may have been changed on purpose.
-        Owner::Nobody { subscribed: false } => (severity.max(Severity::Warn), Readers::NotSubscribed { lag }),
+        Owner::NoMembers { .. } => Readers::NoMembers { lag, growing: commit.arrives },
+        Owner::Nobody { subscribed: true } => Readers::NoOwner { lag },
+        Owner::Nobody { subscribed: false } => Readers::NotSubscribed { lag },
         Owner::Member | Owner::Unsettled => return None,
     };
     Some(Finding::new(severity, Verdict::Stopped, reason))
@@ -146,7 +138,10 @@ impl Explains for Readers {
             Self::NoMembers { lag, growing } => lag.add_to_json(json!({ "growing": growing })),
             Self::NoOwner { lag } | Self::NotSubscribed { lag } => lag.add_to_json(json!({})),
             Self::BetweenRuns { period } => json!({ "period_ms": millis(period) }),
-            Self::Dormant { lag, unused_for } => lag.add_to_json(json!({ "unused_ms": unused_for.map(millis) })),
+            Self::Dormant { lag, dormancy } => {
+                let unused_ms = if let Dormancy::StoppedFor(time) = dormancy { Some(millis(time)) } else { None };
+                lag.add_to_json(json!({ "unused_ms": unused_ms }))
+            }
             Self::Standalone => Value::Null,
         }
     }
@@ -173,10 +168,13 @@ impl fmt::Display for Readers {
             Self::NotSubscribed { lag: Records { count: 0, .. } } => f.write_str("no member subscribes to its topic"),
             Self::NotSubscribed { lag } => write!(f, "no member subscribes to its topic; backlog {lag}"),
             Self::BetweenRuns { period } => write!(f, "between runs; waits of {} are usual", duration(*period)),
-            Self::Dormant { lag, unused_for: None } => write!(f, "dormant: a generated id; backlog {lag}"),
-            Self::Dormant { lag, unused_for: Some(time) } => {
-                write!(f, "dormant: no members or commits for {}; backlog {lag}", duration(*time))
-            }
+            Self::Dormant { lag, dormancy } => match dormancy {
+                Dormancy::StoppedFor(time) => {
+                    write!(f, "dormant for {}: retired, or died unnoticed; backlog {lag}", duration(*time))
+                }
+                Dormancy::Leftover => write!(f, "dormant: left by a short run or a replaced pod; backlog {lag}"),
+                Dormancy::Console => write!(f, "dormant: a console consumer; backlog {lag}"),
+            },
             Self::Standalone => f.write_str("no members, but commits move: a standalone consumer"),
         }
     }

@@ -77,7 +77,7 @@ fn judge_without_commit(partition: &RuleInput<'_>, held: Option<Records>) -> Fin
         (Owner::Member, _) if commit.arrives && commit.watched < COMPLETE && !commit.in_turn => {
             distance::watched_too_briefly_finding(commit.watched)
         }
-        (Owner::NoMembers { .. }, Some(held)) if is_old && commit.dormancy.is_none() && commit.run_period.is_none() => {
+        (Owner::NoMembers { .. }, Some(held)) if is_old && !commit.duty.is_dormant() && commit.run_period.is_none() => {
             let nobody = readers::find_missing_consumer(partition, held, &distance::judge_partition_lag(partition));
             nobody.unwrap_or(Finding::new(Severity::Note, Verdict::Unknown, Uncommitted::NoCommit { held: Some(held) }))
         }

@@ -73,7 +73,7 @@ pub(in crate::diagnosis::verdict) fn find_open_transaction(partition: &RuleInput
     let blocks = partition.records_to_log_end() >= to_end
         && open_for.at_least() > Some(LONG_TRANSACTION)
         && !is_usual
-        && partition.signs.dormancy.is_none();
+        && !partition.signs.duty.is_dormant();
     let (severity, verdict) = match (long, blocks) {
         (true, true) if open_for.at_least() > Some(HANGING_TRANSACTION) => (Severity::Critical, Verdict::Stalled),
         (true, true) => (Severity::Warn, Verdict::Stalled),

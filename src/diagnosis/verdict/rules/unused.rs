@@ -1,14 +1,7 @@
 //! Partitions with nothing to read, or that no consumer is meant to read: EMPTY.
 //!
-//! A topic that has lost its last subscriber is not abandoned at once. How bad its late records are depends on the others:
-//!
-//! | the last subscriber left, and | the likely cause | the group |
-//! | --- | --- | --- |
-//! | no member joined within 10 min | a listener died | is critical, even days later |
-//! | a member joined, and the one that left read no other topic | a deployment lost a listener | is a warning, even days later |
-//! | a member joined, and the one that left read other topics too | a deployment dropped the topic | is a warning for a day |
-//!
-//! Time alone abandons no topic of a group that the user has selected by its exact id, or has given a limit.
+//! A topic without a subscriber is abandoned after a day, unless it has lost a member of its own, or the user has
+//! selected its group by the exact id, or has given it a limit.
 
 use std::fmt;
 
@@ -28,7 +21,7 @@ declare! {
     // No member subscribes to the topic, and it has had neither an owner nor a commit for a day (`abandoned-after`).
     // All subscriptions must be known.
     ABANDONED = "abandoned", "EMPTY", "note",
-        "The group has [stopped reading the topic](#dormant-groups-and-abandoned-topics), but still has offsets \
+        "The group has [stopped reading the topic](#topics-without-a-subscriber), but still has offsets \
          there.";
 }
 

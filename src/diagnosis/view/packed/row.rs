@@ -5,7 +5,7 @@ use super::compact::{Compact, PackedCount, PackedMillis, PackedNanos, PackedOpti
 use crate::diagnosis::evidence::layout::GroupLayout;
 use crate::diagnosis::evidence::recovery::RecoveryShare;
 use crate::diagnosis::evidence::{
-    AgeTrend, CatchUpForecast, CommitSigns, Direction, Dormancy, LossDeadline, PartitionEvidence, PartitionLag,
+    AgeTrend, CatchUpForecast, CommitSigns, Direction, Duty, LossDeadline, PartitionEvidence, PartitionLag,
     PartitionView, TimeLag, TimeLagLimit,
 };
 use crate::model::At;
@@ -101,7 +101,7 @@ packed!(
         catch_up_forecast: CatchUpForecast,
         owner_trend in signs: Option<Direction>,
         age_trend in signs: Option<AgeTrend>,
-        dormancy in signs: Option<Dormancy>,
+        duty in signs: Duty,
         loss_deadline in signs: Option<LossDeadline<At>>,
         awaits_fetch in signs: bool,
         uncommitted in rates: u64,

@@ -113,6 +113,9 @@ impl Check {
         if dormant > 0 {
             outcome.text = format!("{}; {} set aside", outcome.text, plural(dormant, "dormant group"));
         }
+        if let found_stopped @ 2.. = judged.iter().filter(|(_, group)| group.is_found_stopped()).count() {
+            outcome.text = format!("{}; {found_stopped} were found stopped", outcome.text);
+        }
         if reading.was_state_lost {
             outcome.text.push_str("; the state file was lost, with its open incidents");
             // A gate asks only whether its groups are ready now.
@@ -223,7 +226,7 @@ fn how_to_set_aside(group: &GroupView) -> Option<&'static str> {
     if group.judgement.severity > Severity::Warn {
         return None;
     }
-    if group.state == GroupState::Empty && group.last_commit_age >= DORMANT_AFTER {
+    if group.has_dormant_backlog() || (group.state == GroupState::Empty && group.last_commit_age >= DORMANT_AFTER) {
         return Some("if it is retired, set it aside with --exclude-group");
     }
     let lacks_subscriber = *group.judgement.lead()?.reason.rule_definition() == rules::NOT_SUBSCRIBED;

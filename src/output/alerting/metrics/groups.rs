@@ -13,7 +13,7 @@ use crate::output::alerting::reading::{GroupReading, Lag, Reading, has_whole_top
 type GroupGauge = (&'static str, &'static str, fn(&GroupReading<'_>) -> Option<f64>);
 
 #[allow(clippy::redundant_closure_for_method_calls, reason = "a method path is not generic over the lifetime")]
-const GAUGES: [GroupGauge; 21] = [
+const GAUGES: [GroupGauge; 23] = [
     ("lagtop_group_lag_records", "The group's lag.", |group| group.lag.records.exact()),
     (
         "lagtop_group_lag_lower_bound_records",
@@ -27,9 +27,14 @@ const GAUGES: [GroupGauge; 21] = [
     ("lagtop_group_time_lag_limit_seconds", "The time lag above which the group is late.", |group| {
         Some(group.view.severity_assessment().time_lag_limit.max_time_lag().as_secs_f64())
     }),
-    ("lagtop_group_dormant", "Whether the group has long been unused, or has a generated id.", |group| {
+    ("lagtop_group_dormant", "Whether the group stopped over a day before lagtop began, or is a leftover.", |group| {
         Some(group.view.is_dormant().into())
     }),
+    (
+        "lagtop_group_found_stopped",
+        "1 if the group is critical for a stop from before lagtop began. Absent otherwise.",
+        |group| group.view.is_found_stopped().then_some(1.0),
+    ),
     ("lagtop_group_lag_age_seconds", "Age of the oldest offset reading from which lagtop computed the lag.", |group| {
         group.lag.age.map(|age| age.as_secs_f64())
     }),
@@ -40,6 +45,11 @@ const GAUGES: [GroupGauge; 21] = [
             let lost = group.view.totals.lost + group.view.records_in_deleted_topics();
             (group.is_complete || lost > 0).then_some(lost as f64)
         },
+    ),
+    (
+        "lagtop_group_unsubscribed_lost_records",
+        "The part of the lost records that is in topics which the group has dropped. Absent if there are none.",
+        |group| Some(group.view.lost_in_dropped_topics).filter(|lost| *lost > 0).map(|lost| lost as f64),
     ),
     (
         "lagtop_group_recently_skipped_records",

@@ -125,7 +125,8 @@ fn ground(group: &GroupView) -> String {
             "a recovery failed, and it has not regained the lost ground".to_owned()
         }
         SeverityReason::Page(PageReason::NotOnTimeSoon) => {
-            "it has been critical, and is not known to be on time within --drain-within".to_owned()
+            "it has been critical or has always been late, and is not known to be on time within --drain-within"
+                .to_owned()
         }
         SeverityReason::NoTrend => "nothing shows yet that the backlog drains".to_owned(),
         SeverityReason::SlowDrain(within) => {

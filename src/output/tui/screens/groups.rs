@@ -8,7 +8,7 @@ use ratatui::style::Style;
 
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
-use crate::diagnosis::view::{GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
+use crate::diagnosis::view::{Fold, GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
 use crate::model::GroupState;
 use crate::output::look::text;
 use crate::output::look::theme::Role;
@@ -24,8 +24,8 @@ use crate::output::tui::state::columns::Table;
 use crate::output::tui::state::filter::Field;
 use crate::output::tui::state::{Focus, Freshness, State};
 use crate::output::tui::widgets::table::Listed;
-use crate::output::wording::dormant::dormant_backlogs;
 use crate::output::wording::figures::plural;
+use crate::output::wording::folded;
 use crate::output::wording::selection::{NO_READERS, suggestion};
 use crate::output::wording::verdict::ShownVerdict;
 
@@ -73,8 +73,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
     let inner = table.frame(canvas, areas.table, panel, &state.groups);
     table.draw_with(canvas, inner, |canvas, row, index, columns| {
         let shown = &table.rows[index];
-        if state.index.is_folded_row(&shown.row.group.id) {
-            draw_dormant_groups(canvas, row, state);
+        if let Some(fold) = state.index.fold_in_row(&shown.row.group.id) {
+            draw_folded_row(canvas, row, fold, state);
         } else {
             draw_highlights_over_trend(canvas, row, shown.row, columns, &shown.context(&table.context()));
         }
@@ -124,13 +124,15 @@ fn cuts_highlights(table: &Listed<'_, Groups>, state: &State) -> bool {
     })
 }
 
-fn draw_dormant_groups(canvas: &mut Canvas<'_>, row: Rect, state: &State) {
-    let warning = ShownVerdict { severity: Severity::Warn, verdict: Verdict::Stopped };
-    let sentence = warning.marked(&dormant_backlogs(state.counts.dormant, canvas.look), canvas.look);
+fn draw_folded_row(canvas: &mut Canvas<'_>, row: Rect, fold: Fold, state: &State) {
+    let (severity, role) =
+        if fold == Fold::Dormant { (Severity::Warn, Role::Warn) } else { (Severity::Critical, Role::Critical) };
+    let verdict = ShownVerdict { severity, verdict: Verdict::Stopped };
+    let sentence = verdict.marked(&folded::backlogs(fold, state.counts.folded(fold), canvas.look), canvas.look);
     let with_key = format!("{sentence}; {} lists them", state.keymap.key(Command::Open));
     let fitting = if text::width(&with_key) <= usize::from(row.width) { with_key } else { sentence };
     canvas.clear(row);
-    canvas.paragraph(row, &fitting, canvas.look.style(Role::Warn));
+    canvas.paragraph(row, &fitting, canvas.look.style(role));
 }
 
 /// `16 groups`, or `3 of at least 16 groups`.
@@ -149,10 +151,14 @@ fn rest(state: &State, table: &Listed<'_, Groups>) -> Option<String> {
     let (counts, hidden) = (state.counts, state.groups.len() - table.rows.len());
     let shown: GroupHealthCounts =
         table.rows.iter().map(|it| TallyPart::of(it.row.group)).collect::<Vec<_>>().iter().collect();
-    let shows_all_trouble = (shown.critical, shown.warning, shown.unknown, shown.catching_up)
-        == (counts.critical, counts.warning, counts.unknown, counts.catching_up)
-        && (shown.dormant.groups == counts.dormant.groups
-            || table.rows.iter().any(|it| state.index.is_folded_row(&it.row.group.id)));
+    let unlisted = |fold| {
+        let is_folded = table.rows.iter().any(|it| state.index.fold_in_row(&it.row.group.id) == Some(fold));
+        if is_folded { counts.folded(fold).groups.saturating_sub(shown.folded(fold).groups) } else { 0 }
+    };
+    let shows_all_trouble = (shown.warning, shown.unknown, shown.catching_up)
+        == (counts.warning, counts.unknown, counts.catching_up)
+        && shown.critical + unlisted(Fold::FoundStopped) == counts.critical
+        && shown.dormant.groups + unlisted(Fold::Dormant) == counts.dormant.groups;
     let verb = if hidden == 1 { "is" } else { "are" };
     (hidden > 0 && shows_all_trouble && state.is_fresh()).then(|| format!("{hidden} more {verb} ok"))
 }

@@ -5,7 +5,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::highlights;
-use crate::diagnosis::view::GroupHealthCounts;
+use crate::diagnosis::view::{Fold, GroupHealthCounts};
 use crate::output::look::theme::Role;
 use crate::output::tui::canvas::Canvas;
 use crate::output::tui::keymap::Command;
@@ -22,8 +22,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
         Span::styled(words + GAP, if is_fresh { style } else { canvas.look.style(Role::Muted) })
     };
     let dormant_role = if counts.dormant.groups > 0 { Role::Warn } else { Role::Muted };
+    // Hundreds of those would hide how many services are in trouble.
+    let found_stopped =
+        Some(counts.found_stopped.groups).filter(|all| Fold::FoundStopped.applies_to(*all)).unwrap_or(0);
+    let critical = counts.critical.saturating_sub(found_stopped);
     let severities = [
-        (counts.critical, format!("{} critical", counts.critical), Role::Critical),
+        (critical, format!("{critical} critical"), Role::Critical),
+        (found_stopped, format!("{found_stopped} found stopped"), Role::Critical),
         (counts.warning, plural(counts.warning, "warning"), Role::Warn),
         (counts.unknown, format!("{} unknown", counts.unknown), Role::Unknown),
         (counts.catching_up, format!("{} catching up", counts.catching_up), Role::Text),

@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use crate::diagnosis::rank::Severity;
+use crate::diagnosis::view::Fold;
 use crate::diagnosis::view::{GroupView, View};
 use crate::model::Problem;
 use crate::output::table::slices::SliceRow;
 use crate::output::tui::state::filter::Filter;
 use crate::output::tui::state::list::List;
 use crate::output::tui::state::{Screen, State, event_rows};
+use crate::output::wording::folded;
 use crate::output::wording::selection::may_read_selected_topics;
 
 impl State {
@@ -62,9 +64,7 @@ impl State {
         if let Some(id) = self.start_at.take_if(|id| self.view.progress.all_seen || self.view.group(id).is_some())
             && self.view.group(&id).is_some()
         {
-            if self.view.group(&id).is_some_and(|group| group.has_dormant_backlog()) {
-                self.list_dormant_groups();
-            }
+            self.unfold_if_hidden(&id);
             self.groups.select_key(&id);
         }
         let hold_members = holds(self.members.holds(now));
@@ -105,10 +105,19 @@ impl State {
         self.held = hold_groups || hold_members || hold_partitions || hold_slices;
     }
 
-    /// Unfolds the dormant groups with a filter for them, which Esc clears.
-    pub(in crate::output::tui) fn list_dormant_groups(&mut self) {
-        self.groups.filter = Filter::new("dormant");
+    /// Lists the groups of a folded row with a filter for them, which Esc clears.
+    pub(in crate::output::tui) fn unfold(&mut self, fold: Fold) {
+        self.groups.filter = Filter::new(folded::label(fold));
         self.arrange(false);
+    }
+
+    /// Gives a group a row of its own, if it shares one.
+    pub(in crate::output::tui) fn unfold_if_hidden(&mut self, id: &Name) {
+        if let Some(fold) = self.view.group(id).and_then(|group| group.fold())
+            && (!self.groups.contains(id) || self.index.fold_in_row(id).is_some())
+        {
+            self.unfold(fold);
+        }
     }
 
     /// Shows the members and partitions of the newly selected group.

@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::diagnosis::view::{GroupView, TallyPart};
+use crate::diagnosis::view::{Fold, GroupView, TallyPart};
 use crate::model::{At, Name};
 use crate::output::table::groups::Groups;
 use crate::output::table::notes;
@@ -62,7 +62,7 @@ pub(crate) struct GroupIndex {
     /// Groups were replaced since the last view.
     unsorted: bool,
     /// The group whose row stands for all dormant groups with unread records, if they are folded.
-    folded_into: Option<Name>,
+    folded_into: Vec<(Name, Fold)>,
 }
 
 impl GroupIndex {
@@ -160,8 +160,8 @@ impl GroupIndex {
         self.stale = true;
     }
 
-    /// The rows that the filter shows, sorted. Unless the user searches, the dormant groups with unread records share the
-    /// row of the first.
+    /// The rows that the filter shows, sorted. Unless the user searches, the groups of each [`Fold`] share the row of
+    /// their first.
     pub(crate) fn rows(
         &mut self,
         groups: &[Arc<GroupView>],
@@ -177,19 +177,23 @@ impl GroupIndex {
             accepted.then(|| (group.id.clone(), place))
         };
         let mut rows: Vec<(Name, usize)> = self.order.iter().filter_map(|place| shown(*place)).collect();
-        let is_dormant = |(_, place): &(Name, usize)| groups[*place].has_dormant_backlog();
         let may_fold = filter.text().is_empty() && !filter.only_marked;
-        let mut dormant = rows.iter().filter(|row| may_fold && is_dormant(row));
-        self.folded_into = dormant.next().zip(dormant.next()).map(|((first, _), _)| first.clone());
-        if let Some(first) = &self.folded_into {
-            rows.retain(|row| row.0 == *first || !is_dormant(row));
+        self.folded_into.clear();
+        for fold in Fold::ALL.into_iter().filter(|_| may_fold) {
+            let is_folded = |(_, place): &(Name, usize)| groups[*place].fold() == Some(fold);
+            if fold.applies_to(rows.iter().filter(|row| is_folded(row)).count())
+                && let Some((first, _)) = rows.iter().find(|row| is_folded(row)).cloned()
+            {
+                rows.retain(|row| row.0 == first || !is_folded(row));
+                self.folded_into.push((first, fold));
+            }
         }
         rows
     }
 
-    /// Whether this group's row stands for all dormant groups with unread records.
-    pub(crate) fn is_folded_row(&self, id: &Name) -> bool {
-        self.folded_into.as_ref() == Some(id)
+    /// The groups that this group's row stands for, if it is a folded one.
+    pub(crate) fn fold_in_row(&self, id: &Name) -> Option<Fold> {
+        self.folded_into.iter().find(|(first, _)| first == id).map(|(_, fold)| *fold)
     }
 
     /// Whether the rows may have changed since they were last asked for.

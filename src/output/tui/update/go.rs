@@ -68,10 +68,10 @@ pub(super) fn open_selected(state: &mut State) {
         return choose_topic(state);
     }
     match state.focused() {
-        Focus::Groups if state.groups.selected().is_some_and(|(id, _)| state.index.is_folded_row(id)) => {
-            state.list_dormant_groups();
-        }
-        Focus::Groups => open_group(state),
+        Focus::Groups => match state.groups.selected().and_then(|(id, _)| state.index.fold_in_row(id)) {
+            Some(fold) => state.unfold(fold),
+            None => open_group(state),
+        },
         Focus::Slices => open_slice(state),
         Focus::Rebalances => unfold(state),
         Focus::Events => {

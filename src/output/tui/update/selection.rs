@@ -78,9 +78,7 @@ fn select_and_open(state: &mut State, id: &Name) {
         state.groups.filter = Filter::default();
         arrange(state, false);
     }
-    if !state.groups.contains(id) && state.view.group(id).is_some_and(|group| group.has_dormant_backlog()) {
-        state.list_dormant_groups();
-    }
+    state.unfold_if_hidden(id);
     // Opening comes first: it keeps a what-if question only if the cursor was on this group.
     open(state, id.clone());
     state.groups.select_key(id);

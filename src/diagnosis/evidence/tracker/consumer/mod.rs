@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use super::track::backlog::NewestConsumedWriteTime;
 use super::track::{OwnerPace, PartitionReading, PassedBacklog, ReadingSpeed};
-use super::{GroupPoll, PartitionRates, PollContext};
+use super::{PartitionRates, PollContext};
 use crate::assign::program::Program;
 use crate::diagnosis::evidence::ledger::Ledger;
 use crate::diagnosis::evidence::progress::{CommitTime, ConsumerProgress, Offsets, ProcessingTimeRegression};
@@ -363,6 +363,12 @@ impl PartitionReading<'_> {
         })
     }
 
+    /// How old the newest record of this poll's commit is at most; `None` without a commit, or if that is unknown.
+    pub(super) fn newest_committed_record_age(&self, now: At) -> Option<Duration> {
+        let (_, offset) = self.commit_advance.zip(self.committed_offset)?;
+        Some(now.since(self.log.write_time_of(offset - 1)?.earliest?))
+    }
+
     /// Whether a consumer that is not a member commits this partition. The members of a share group commit nothing.
     pub(super) fn has_standalone_consumer(&self, context: &PollContext<'_>) -> bool {
         self.poll.facts.share.is_none() && self.track.has_commits_without_owner(context)
@@ -393,15 +399,6 @@ impl ConsumerState<'_> {
             is_lag_rising: self.trend.direction == Some(Direction::Rising),
             max_committed_unprocessed_records: self.max_committed_unprocessed_records(),
         }
-    }
-
-    /// Whether this poll's commit covers a record that was not late yet. The lag after a commit does not show that: the
-    /// reader of a quiet retry topic has none either.
-    pub(super) fn has_committed_fresh_record(&self, poll: &GroupPoll<'_>) -> bool {
-        matches!(
-            self.newest_consumed_write_time,
-            Some(NewestConsumedWriteTime::Known(written)) if poll.now.since(written) <= poll.thresholds.time_lag
-        )
     }
 
     /// The consumer's throughput in records per second, if it has worked on a backlog for the whole rate window.

@@ -95,7 +95,7 @@ pub(super) struct PartitionReading<'a> {
     pub commit_pause_before_this_poll: Duration,
     pub rewound: Option<Rewound>,
     /// How the commit moved since lagtop last saw it, even across a gap in the polls.
-    commit_step: Option<CommitStep>,
+    pub commit_step: Option<CommitStep>,
     /// By how many offsets it advanced in this poll, even if the time of that is unknown.
     advanced_offsets: Option<u64>,
     /// Whether that step passed offsets that the group has not read, or may not have.

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::COMMITS;
 use crate::input::kafka::{Timed, TimedRecord};
 use crate::model::input_rise::InputRise;
 use crate::model::{NoPast, Wall};
@@ -18,6 +19,8 @@ pub(super) const ROUNDS: usize = 8;
 const AGES: [Duration; 5] = [minutes(1), minutes(2), minutes(5), minutes(15), minutes(60)];
 /// The same for a log whose readers may keep up. Their records wait for one or two default commit intervals.
 const RECENT_AGES: [Duration; 3] = [Duration::from_secs(4), Duration::from_secs(8), Duration::from_secs(12)];
+/// The day counts from the first poll, and a search may wait in a queue after that.
+const OVER_A_DAY: Duration = minutes(24 * 60 + 5);
 /// The first record of a log is the first since this time. Negative timestamps ask a broker for other things.
 const BEGINNING: Wall = Wall(0);
 /// The age of a record is known well enough if the error is no longer than this, or than the age divided by
@@ -193,7 +196,10 @@ impl Search {
         }
         // The record is over an hour old, as that of a nightly job. The first record of the log shows how far to go back.
         let Some((low, low_offset)) = before else {
-            return if self.found.contains_key(&BEGINNING) { Vec::new() } else { vec![BEGINNING] };
+            // Where commits were left out, this still shows which of their groups stopped over a day ago.
+            let yesterday = (self.commits.len() >= COMMITS).then(|| self.now.minus(OVER_A_DAY));
+            let unasked = [Some(BEGINNING), yesterday].into_iter().flatten();
+            return unasked.filter(|time| !self.found.contains_key(time)).collect();
         };
         let (high, high_offset) = after;
         let (younger, older) = (self.now.since(high), self.now.since(low));
