@@ -60,13 +60,18 @@ pub struct Args {
     /// Select the groups that have this owner in the configuration file.
     #[arg(long = "owner", global = true, value_name = "GLOB", help_heading = "Configuration")]
     pub(super) owners: Vec<String>,
-    /// Keep open incidents and learned limits in this file across restarts. Only one process at a time writes the file.
+    /// Keep open incidents and learned limits in this file across restarts, or nowhere with `off` [default: a file for
+    /// each cluster and login in $XDG_STATE_HOME/lagtop or ~/.local/state/lagtop].
+    #[allow(clippy::doc_markdown)] // it is the text of --help
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
     pub(super) state: Option<PathBuf>,
     /// What the groups' consumers run, if their client ids do not show it, such as spring, flink, quix or sarama.
     /// Forecasts and settings then fit that program. A wrong name prints all names.
     #[arg(long, global = true, value_name = "CLIENT", help_heading = "Configuration")]
     pub(super) assume_client: Option<&'static Program>,
+    /// Set if the command watches a cluster, and nothing names a state file or turns it off.
+    #[arg(skip)]
+    pub(super) default_state: Option<super::default_state::DefaultState>,
     /// Where each setting comes from.
     #[arg(skip)]
     pub(super) provenance: Provenance,

@@ -14,6 +14,7 @@ mod clusters;
 mod commands;
 mod config;
 mod connection;
+mod default_state;
 mod error;
 mod harden;
 mod help;

@@ -13,6 +13,7 @@ use super::args::{
     Simulation, Watch,
 };
 use super::config::Provenance;
+use super::default_state::DefaultState;
 use super::error::UsageError;
 use super::named;
 use crate::diagnosis::evidence::Thresholds;
@@ -24,7 +25,7 @@ use crate::model::nearest::did_you_mean;
 use crate::model::pattern::{Pattern, split};
 use crate::model::{Name, Zone};
 use crate::output::report::Timeout;
-use crate::session::state_file::{Scope, StateFile, Warn};
+use crate::session::state_file::{Location, Scope, StateFile, Warn};
 
 /// How long the first poll may take before the default of `--timeout` begins.
 const FIRST_POLL_TIMEOUT: Duration = Duration::from_secs(30);
@@ -46,7 +47,9 @@ pub(super) struct Settings {
     pub recording: Recording,
     pub anonymize: Anonymize,
     pub log: Log,
+    /// The state file that the user has named.
     pub state: Option<PathBuf>,
+    pub default_state: Option<DefaultState>,
     pub provenance: Provenance,
 }
 
@@ -54,6 +57,7 @@ impl Settings {
     pub(super) fn of(args: &mut Args) -> Result<Self, UsageError> {
         let (provenance, state, program) = (args.provenance.clone(), args.state.clone(), args.assume_client);
         let (owners, mut group_rules) = (std::mem::take(&mut args.owners), std::mem::take(&mut args.group_rules));
+        let default_state = args.default_state.clone();
         let is_demo = matches!(args.command, Some(Command::Demo(_)));
         let checks_lag = matches!(&args.command, Some(Command::Check(check)) if check.limits.limits_lag());
         let flags = CommonFlags::of(args);
@@ -104,6 +108,7 @@ impl Settings {
             anonymize: flags.anonymize.cloned().unwrap_or_default(),
             log: flags.log.cloned().unwrap_or_default(),
             state,
+            default_state,
             provenance,
         })
     }
@@ -116,12 +121,15 @@ impl Settings {
     /// A new monitor, and the state file that it continues from if there is one. The caller closes that at the end.
     pub(super) fn monitor(&self, warn: Warn) -> Result<(StateFile, Monitor), UsageError> {
         let monitor = self.blank_monitor();
-        let Some(path) = &self.state else { return Ok((StateFile::default(), monitor)) };
+        let by_default = || Some(Location::Default(self.default_state.as_ref()?.path()?));
+        let Some(location) = self.state.clone().map(Location::Named).or_else(by_default) else {
+            return Ok((StateFile::default(), monitor));
+        };
         let selection = self.watch.selection()?;
         let topics = if self.selects_topics() { matchers(&self.watch.topics)? } else { Vec::new() };
         let scope = Scope { topics, is_live: self.files.is_empty() && self.simulation.is_none() };
         Ok(StateFile::open(
-            path,
+            &location,
             monitor,
             scope,
             |group| selection.group(group.raw()) && self.rules.group_passes_owner_filter(group),

@@ -118,6 +118,9 @@ pub(super) fn launch(settings: &Settings, connection: &Connection, polling: Poll
     }
     let mut properties = connection.expose_properties();
     check_no_descriptor(&properties)?;
+    if let Some(state) = &settings.default_state {
+        state.name_after(&properties, cluster.collector.as_deref());
+    }
     if let Some(mut own) = connection.consumer.as_ref().map(|consumer| consumer.group.clone()) {
         let flags = settings.provenance.consumer_flags;
         own.auto_offset_reset.take_if(|_| flags.reset);

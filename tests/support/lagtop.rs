@@ -73,8 +73,8 @@ pub(crate) fn lagtop(args: &[&str]) -> Command {
     for variable in inherited.filter(|name| name.to_string_lossy().starts_with("LAGTOP_")) {
         command.env_remove(variable);
     }
-    // Do not read a developer's own configuration.
-    command.env_remove("NO_COLOR").env_remove("KCAT_CONFIG").env("HOME", "/nowhere");
+    // Do not read a developer's own configuration, and leave no state in a real home.
+    command.env_remove("XDG_STATE_HOME").env_remove("NO_COLOR").env_remove("KCAT_CONFIG").env("HOME", "/nowhere");
     command.env("XDG_CONFIG_HOME", "/nowhere").stdin(Stdio::null()).args(args);
     command
 }

@@ -68,7 +68,10 @@ impl<'a> Document<'a> {
                 (Kind::Count, toml::Value::Integer(count)) => count.to_string(),
                 (kind, toml::Value::String(text)) if kind != Kind::Switch => {
                     match expand(&text, false, self.environment) {
-                        Ok(text) if kind == Kind::Path => {
+                        Ok(text)
+                            if kind == Kind::Path
+                                && (key.name, &*text) != ("state", crate::cli::default_state::OFF) =>
+                        {
                             expand_home(&locate(&text, self.folder())).display().to_string()
                         }
                         Ok(text) => text,

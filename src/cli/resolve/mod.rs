@@ -19,6 +19,7 @@ use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches};
 
 use super::args::{Args, Command};
 use super::config::{Arguments, Config, ConsumerFlags, Environment, KEYS, Key, Kind, Provenance};
+use super::default_state::{self, DefaultState};
 use super::error::UsageError;
 use super::help;
 use super::parse::months_warning;
@@ -153,12 +154,15 @@ fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environm
     config.provenance.is_limit_for_groups = line.has("time_lag") && line.has("groups");
     add_keys(&mut line, &config, environment)?;
     add_state(&mut line, &config, environment)?;
+    let default_state = uses_default_state(&line, &config, environment).then(|| DefaultState::of(environment));
     config.provenance.is_default_timeout = !line.has("timeout");
     config.provenance.has_reset = line.has("assume_reset");
     let matches = line.parse()?;
     let command_matches = innermost(line.root, &matches).1;
     record_origins(&line, command_matches, &mut config.provenance);
     let mut args = Args::from_arg_matches(&matches)?;
+    args.default_state = default_state;
+    args.state.take_if(|path| path.as_os_str() == default_state::OFF);
     // The variable is set for all commands.
     args.owners.retain(|_| WITH_OWNERS.contains(&line.command.get_name()));
     add_tables(&mut args, config, environment)?;
@@ -223,6 +227,15 @@ fn add_state(line: &mut CommandLine<'_>, config: &Config, environment: Environme
         }
     }
     Ok(())
+}
+
+/// `doctor` takes no `--state`, but tells of the default file unless the other commands would use another.
+fn uses_default_state(line: &CommandLine<'_>, config: &Config, environment: Environment<'_>) -> bool {
+    let command = line.command.get_name();
+    let is_chosen = line.has("state")
+        || environment("LAGTOP_STATE").is_some_and(|value| !value.is_empty())
+        || config.provenance.settings.iter().any(|setting| setting.key == "state");
+    (WITH_STATE.contains(&command) || command == "doctor") && is_live(line) && !line.has("anonymize") && !is_chosen
 }
 
 /// Adds flags, variables and defaults to what the file says, and warns of times in months.

@@ -14,11 +14,11 @@ use serde::{Deserialize, Serialize};
 use super::Monitor;
 use crate::diagnosis::assessment::Floor;
 use crate::diagnosis::evidence::TimeLag;
-use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedPartition};
+use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedLimit, SavedPartition};
 use crate::diagnosis::evidence::ledger::saved::SavedTopic;
 use crate::diagnosis::pipeline::memory::GroupMemory;
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::tuning::{COMPLETE, LEARNED_WAIT_RETENTION, PAGES_AFTER, VANISHED_GROUP_RETENTION};
+use crate::diagnosis::tuning::{COMPLETE, PAGES_AFTER, VANISHED_GROUP_RETENTION};
 use crate::diagnosis::verdict::incident::Incidents;
 use crate::model::group_id::is_console_consumer;
 use crate::model::{At, Name, Wall};
@@ -31,6 +31,9 @@ const MAX_VANISHED_GROUPS_KEPT: usize = 1000;
 /// How far the clocks of two runs of lagtop may differ. The replay of a recording ignores saved state that is newer
 /// than the replayed time by more than this.
 const MAX_CLOCK_SKEW: Duration = Duration::from_secs(300);
+
+/// After a longer time without a look at a group, only what was learned counts, and the trouble that it still has.
+const MAX_BRIDGED_GAP: Duration = Duration::from_hours(24);
 
 /// What lagtop has learned about the groups of one cluster. Recordings store this type, so its field names must not
 /// change.
@@ -177,8 +180,11 @@ impl Monitor {
         self.unlisted_groups
             .vanished_critical_groups
             .retain(|_, saved| now.since(saved.seen) <= VANISHED_GROUP_RETENTION);
-        let mut appeared: Vec<(Name, SavedGroup)> =
-            remove_groups_if(&mut self.unlisted_groups.vanished_critical_groups, |id| self.groups.contains_key(id));
+        let mut appeared: Vec<(Name, SavedGroup)> = self
+            .unlisted_groups
+            .vanished_critical_groups
+            .extract_if(.., |id, _| self.groups.contains_key(id))
+            .collect();
         if let Some(cluster) = &self.cluster_state.cluster
             // The first snapshots may have the brokers, but no id yet.
             && (cluster.id.is_some() || self.has_polled_every_group())
@@ -196,7 +202,12 @@ impl Monitor {
                 saved_after_recording.extend(is_later.then(|| id.clone()));
                 !is_later && !saved.is_expired(now)
             });
-            appeared.extend(remove_groups_if(&mut not_yet_listed.groups, |id| self.groups.contains_key(id)));
+            // Only its commits show whether a group still has the trouble that it had before a long gap.
+            appeared.extend(not_yet_listed.groups.extract_if(.., |id, saved| {
+                self.groups.get(id).is_some_and(|group| {
+                    now.since(saved.seen) <= MAX_BRIDGED_GAP || group.commits.is_some() || !group.kind.is_consumer()
+                })
+            }));
             // Once the selection has changed, a group that is not listed may just be outside it.
             if self.has_polled_every_group()
                 && self.cluster_state.listing.is_some_and(|listing| listing.complete)
@@ -211,7 +222,13 @@ impl Monitor {
         }
         for (id, mut saved) in appeared {
             let memory = self.group_memories.entry(id.clone()).or_default();
-            memory.evidence_tracker.ledger.restore(&saved.take_ledger(), saved.seen, started);
+            match self.groups.get(&id).filter(|_| now.since(saved.seen) > MAX_BRIDGED_GAP) {
+                Some(group) => saved.forget_all_but_lasting_trouble(
+                    !group.members_and_assignments.outline.members.is_empty(),
+                    |topic, partition| Some(group.commits.as_ref()?.get(topic, partition)?.offset),
+                ),
+                None => memory.evidence_tracker.ledger.restore(&saved.take_ledger(), saved.seen, started),
+            }
             if saved.all_topics {
                 memory.evidence_tracker.ledger.knew_all_topics_at(started.when(saved.seen));
             }
@@ -269,10 +286,15 @@ impl Monitor {
             let saved = self.save_group(memory, started)?;
             Some((id.clone(), saved.with_all_topics(self.knows_all_topics_of(id))))
         });
-        Some(SavedState {
-            cluster_id,
-            groups: watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).collect(),
-        })
+        let groups = watched.chain(self.unlisted_groups.vanished_critical_groups.clone()).map(|(id, mut saved)| {
+            saved.limit = Some(self.limit_to_save(&id));
+            (id, saved)
+        });
+        Some(SavedState { cluster_id, groups: groups.collect() })
+    }
+
+    pub(crate) fn limit_to_save(&self, group: &Name) -> SavedLimit {
+        SavedLimit::of(&self.rules.settings_for_group(group))
     }
 
     /// [`Self::saved_state`] for a recording, whose polls show where each group stands.
@@ -281,7 +303,7 @@ impl Monitor {
         for saved in state.groups.values_mut() {
             saved.ledger =
                 std::mem::take(&mut saved.ledger).into_iter().filter_map(SavedTopic::without_positions).collect();
-            saved.all_topics = false;
+            (saved.all_topics, saved.limit) = (false, None);
         }
         Some(state)
     }
@@ -357,18 +379,10 @@ fn has_vanished(saved: &SavedGroup, now: Wall) -> bool {
     if saved.vanished {
         return now.since(saved.seen) <= VANISHED_GROUP_RETENTION;
     }
-    now.since(saved.seen) <= LEARNED_WAIT_RETENTION
+    now.since(saved.seen) <= MAX_BRIDGED_GAP
         && saved.incident.is_some_and(|incident| {
             incident.latest.0 == Severity::Critical && saved.seen.since(incident.began) >= PAGES_AFTER
         })
-}
-
-fn remove_groups_if(
-    groups: &mut BTreeMap<Name, SavedGroup>,
-    is_wanted: impl Fn(&Name) -> bool,
-) -> Vec<(Name, SavedGroup)> {
-    let ids: Vec<Name> = groups.keys().filter(|id| is_wanted(id)).cloned().collect();
-    ids.iter().filter_map(|id| groups.remove_entry(id)).collect()
 }
 
 #[cfg(test)]

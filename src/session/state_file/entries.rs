@@ -2,12 +2,13 @@
 //!
 //! An incident belongs to its partitions. A run inherits those of its topics from every entry of the group, and takes them
 //! out of the other entries when it saves. So each partition's trouble is stored once, by the last run that read it.
+//! That holds for each limit: trouble under another limit is neither inherited nor taken out.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::format::Section;
-use crate::diagnosis::evidence::learned::saved::SavedGroup;
+use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedLimit};
 use crate::diagnosis::monitor::SavedState;
 use crate::model::Name;
 use crate::model::pattern::{Pattern, split};
@@ -41,7 +42,7 @@ pub(super) struct Entries {
     pub scope: Scope,
     pub sections: Vec<Section>,
     /// The cluster and the groups of this run's last save. One that is missing from the next was deleted.
-    last_saved: (Option<Name>, BTreeSet<Name>),
+    last_saved: (Option<Name>, BTreeMap<Name, Option<SavedLimit>>),
 }
 
 impl Entries {
@@ -50,7 +51,11 @@ impl Entries {
     }
 
     /// The state of these groups for each cluster. Which cluster answers is not known yet.
-    pub(super) fn selected(&self, is_selected: impl Fn(&Name) -> bool) -> Vec<SavedState> {
+    pub(super) fn selected(
+        &self,
+        is_selected: impl Fn(&Name) -> bool,
+        limit_of: impl Fn(&Name) -> SavedLimit,
+    ) -> Vec<SavedState> {
         let mut entries: BTreeMap<_, Vec<(bool, &SavedGroup)>> = BTreeMap::new();
         for section in &self.sections {
             let read_as_much = section.topics.is_empty() || self.scope.is_that_of(section);
@@ -61,9 +66,15 @@ impl Entries {
         let mut clusters: BTreeMap<Option<Name>, BTreeMap<Name, SavedGroup>> = BTreeMap::new();
         for ((cluster_id, id), mut entries) in entries {
             // What was learned comes from the first.
-            entries.sort_by_key(|(read_as_much, group)| Reverse((*read_as_much, group.seen)));
+            let limit = Some(limit_of(id));
+            entries.sort_by_key(|(read_as_much, group)| {
+                Reverse((*read_as_much, group.has_trouble() && group.was_judged_under(limit), group.seen))
+            });
             let in_scope = entries.into_iter().map(|(read_as_much, group)| {
                 let mut group = group.clone();
+                if !group.was_judged_under(limit) {
+                    group.forget_trouble();
+                }
                 group.all_topics &= read_as_much;
                 group.retain_topics(|topic| self.scope.reads(topic));
                 group
@@ -92,23 +103,45 @@ impl Entries {
             own = self.sections.remove(index);
         }
         if self.last_saved.0 == *cluster_id {
-            own.groups.retain(|id, _| !self.last_saved.1.contains(id));
+            own.groups
+                .retain(|id, group| !self.last_saved.1.get(id).is_some_and(|limit| group.was_judged_under(*limit)));
         }
-        self.last_saved = (cluster_id.clone(), BTreeSet::new());
+        self.last_saved = (cluster_id.clone(), BTreeMap::new());
         for (id, group) in groups {
             let is_earlier = |saved: &SavedGroup| self.scope.is_live || saved.seen <= group.seen;
             if !own.groups.get(id).is_none_or(is_earlier) {
                 continue;
             }
-            own.groups.insert(id.clone(), group.clone());
-            self.last_saved.1.insert(id.clone());
+            let replaced = own.groups.insert(id.clone(), group.clone());
+            self.last_saved.1.insert(id.clone(), group.limit);
+            let is_outdated = |other: &SavedGroup| is_earlier(other) && other.was_judged_under(group.limit);
             for section in self.sections.iter_mut().filter(|section| section.cluster_id == *cluster_id) {
-                if let Some(other) = section.groups.get_mut(id).filter(|other| is_earlier(other)) {
+                if section.topics == own.topics && section.groups.get(id).is_some_and(is_outdated) {
+                    section.groups.remove(id);
+                } else if let Some(other) = section.groups.get_mut(id).filter(|other| is_outdated(other)) {
                     other.retain_topics(|topic| !self.scope.reads(topic));
                     other.all_topics = false;
                 }
             }
+            if let Some(replaced) = replaced.filter(|other| other.has_trouble() && !other.was_judged_under(group.limit))
+            {
+                keep_beside(&own, &mut self.sections, (id, replaced));
+            }
         }
         self.sections.insert(0, own);
+    }
+}
+
+/// Puts an entry into one of the `others` that is like the section `own`, and has none for its group.
+fn keep_beside(own: &Section, others: &mut Vec<Section>, (id, group): (&Name, SavedGroup)) {
+    let has_room = |section: &&mut Section| {
+        (&section.cluster_id, &section.topics) == (&own.cluster_id, &own.topics) && !section.groups.contains_key(id)
+    };
+    match others.iter_mut().find(has_room) {
+        Some(section) => _ = section.groups.insert(id.clone(), group),
+        None => {
+            let (cluster_id, topics) = (own.cluster_id.clone(), own.topics.clone());
+            others.push(Section { cluster_id, topics, groups: [(id.clone(), group)].into() });
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! `--state FILE`: keeps what a monitor has learned, and its open incidents, for the next process.
+//! The state file keeps what a monitor has learned, and its open incidents, for the next process.
 //!
 //! No trouble with the file ever stops the watching. It becomes a warning, and a thread of its own does the writing, so
 //! that a disk that hangs delays no poll.
@@ -9,7 +9,7 @@ mod store;
 #[cfg(test)]
 mod tests;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, Receiver, SyncSender};
@@ -20,6 +20,7 @@ use crate::model::{Name, Wall};
 use crate::support::clock::Clock;
 pub(crate) use entries::Scope;
 use store::Store;
+pub(crate) use store::trouble_with_default_file;
 
 /// The time between two saves of a process that keeps running. That is what `kill -9` can lose.
 const SAVE_INTERVAL: Duration = Duration::from_secs(60);
@@ -28,6 +29,14 @@ const LAST_SAVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Where warnings go.
 pub(crate) type Warn = fn(&str);
+
+#[derive(Debug, Clone)]
+pub(crate) enum Location {
+    /// The user has named the file. One process at a time writes it, and its trouble raises alarms.
+    Named(PathBuf),
+    /// All runs with one cluster and one login write this file in turn.
+    Default(PathBuf),
+}
 
 /// A state file in use. The default is none, and does nothing.
 #[derive(Default)]
@@ -38,6 +47,7 @@ struct Writer {
     /// Disconnected when the thread has ended.
     ended: Receiver<()>,
     is_saved: Arc<AtomicBool>,
+    raises_alarms: bool,
     /// `None` before the first save.
     since_save: Option<Clock>,
     lost_until: Option<Wall>,
@@ -46,19 +56,22 @@ struct Writer {
 impl StateFile {
     /// Opens the file, and lets the monitor continue with the selected groups in it.
     pub(crate) fn open(
-        path: &Path,
+        location: &Location,
         monitor: Monitor,
         scope: Scope,
         is_selected: impl Fn(&Name) -> bool,
         warn: Warn,
     ) -> (Self, Monitor) {
-        let mut store = Store::open(path, scope, warn);
-        let mut monitor =
-            monitor.resuming_from_saved_states(store.entries.selected(&is_selected), store.entries.scope.is_live);
-        if store.entries.scope.is_live {
-            monitor = monitor.with_saved_unselected_groups(store.entries.selected(|id| !is_selected(id)));
+        let mut store = Store::open(location, scope, warn);
+        let (entries, limit_of) = (&store.entries, |id: &Name| monitor.limit_to_save(id));
+        let unselected = entries.scope.is_live.then(|| entries.selected(|id| !is_selected(id), limit_of));
+        let selected = entries.selected(&is_selected, limit_of);
+        let mut monitor = monitor.resuming_from_saved_states(selected, entries.scope.is_live);
+        if let Some(unselected) = unselected {
+            monitor = monitor.with_saved_unselected_groups(unselected);
         }
-        let lost_until = store.lost_until();
+        let raises_alarms = matches!(location, Location::Named(_));
+        let lost_until = if raises_alarms { store.lost_until() } else { None };
         let (states, received) = mpsc::sync_channel::<SavedState>(1);
         let (running, ended) = mpsc::channel::<()>();
         let is_saved = Arc::new(AtomicBool::new(true));
@@ -74,12 +87,13 @@ impl StateFile {
             warn(&format!("the state is not saved: {error}"));
             is_saved.store(false, Ordering::Relaxed);
         }
-        (Self(Some(Writer { states, ended, is_saved, since_save: None, lost_until })), monitor)
+        (Self(Some(Writer { states, ended, is_saved, raises_alarms, since_save: None, lost_until })), monitor)
     }
 
     /// A monitor that continues with what the file has. It never writes the file.
     pub(crate) fn read_only(path: &Path, monitor: Monitor, warn: Warn) -> Monitor {
-        monitor.resuming_from_saved_states(Store::read_only(path, warn).entries.selected(|_| true), false)
+        let states = Store::read_only(path, warn).entries.selected(|_| true, |id| monitor.limit_to_save(id));
+        monitor.resuming_from_saved_states(states, false)
     }
 
     /// Saves the monitor's state if that is due: once it has seen every group, and then each minute.
@@ -99,9 +113,9 @@ impl StateFile {
         }
     }
 
-    /// Whether the last save succeeded. `None` without a file.
+    /// Whether the last save succeeded. `None` unless the user has named a file.
     pub(crate) fn is_saved(&self) -> Option<bool> {
-        self.0.as_ref().map(|writer| writer.is_saved.load(Ordering::Relaxed))
+        self.0.as_ref().filter(|writer| writer.raises_alarms).map(|writer| writer.is_saved.load(Ordering::Relaxed))
     }
 
     /// Whether an earlier state could not be read within the last day. A dead service may then pass for dormant.

@@ -1,16 +1,16 @@
 //! The file on disk: its lock, reading it, setting it aside, and replacing it in one step.
 
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io::{self, BufWriter, ErrorKind, Write};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use thiserror::Error;
 
-use super::Warn;
 use super::entries::{Entries, Scope};
 use super::format::{self, FormatError, Section};
+use super::{Location, Warn};
 use crate::model::Wall;
 use crate::support::output_file::{self, FileKind, Refusal};
 use crate::support::set_aside::{self, beside};
@@ -44,6 +44,13 @@ enum ReadError {
     Format(#[from] FormatError),
 }
 
+impl ReadError {
+    /// Nobody can mistype the path of the default file, so any other content there is damage.
+    fn is_damage(&self, is_default: bool) -> bool {
+        matches!(self, Self::Format(_)) || (is_default && matches!(self, Self::NoState))
+    }
+}
+
 #[derive(Debug, Error)]
 enum SaveError {
     #[error("another process holds its lock, so this one only reads it")]
@@ -56,6 +63,8 @@ enum SaveError {
 
 pub(super) struct Store {
     path: PathBuf,
+    /// Whether this is the default file, which each run locks only while it saves.
+    is_default: bool,
     warn: Warn,
     /// `None` while this process only reads.
     lock: Option<File>,
@@ -68,9 +77,15 @@ pub(super) struct Store {
 
 impl Store {
     /// Takes the lock if it is free, and reads the file.
-    pub(super) fn open(path: &Path, scope: Scope, warn: Warn) -> Self {
-        let mut store = Self::new(path, scope, warn);
-        if store.take_lock_and_read().is_err() {
+    pub(super) fn open(location: &Location, scope: Scope, warn: Warn) -> Self {
+        let mut store = match location {
+            Location::Named(path) => Self::new(path, scope, warn),
+            // Nobody has asked for this file, so only `doctor` tells of its trouble.
+            Location::Default(path) => {
+                Self { is_default: true, ..Self::new(path, scope, |trouble| tracing::info!("{trouble}")) }
+            }
+        };
+        if store.is_default || store.take_lock_and_read().is_err() {
             // The first save says why.
             store.read_without_lock();
         }
@@ -86,7 +101,7 @@ impl Store {
     fn new(path: &Path, scope: Scope, warn: Warn) -> Self {
         // A rename would replace a symbolic link, and not the file behind it.
         let path = path.canonicalize().unwrap_or_else(|_| output_file::behind_links(path));
-        Self { path, warn, lock: None, entries: Entries::new(scope), is_unread: false, warned: None }
+        Self { path, is_default: false, warn, lock: None, entries: Entries::new(scope), is_unread: false, warned: None }
     }
 
     /// Until when it is a problem that an earlier state is missing.
@@ -105,6 +120,7 @@ impl Store {
     /// Writes this state, unless another process holds the lock. Returns whether it did.
     pub(super) fn save(&mut self, state: &SavedState) -> bool {
         let result = self.try_save(state);
+        self.lock.take_if(|_| self.is_default);
         match &result {
             Ok(()) => self.warned = None,
             Err(error) => self.warn_once(&format!("is not written: {error}")),
@@ -126,20 +142,24 @@ impl Store {
     /// The lock is on a file of its own, because each save replaces the state file.
     fn take_lock_and_read(&mut self) -> Result<(), SaveError> {
         require_regular_file(&self.path)?;
-        // Not even a lock file belongs beside a file of another kind.
-        if !beside(&self.path, "lock").exists()
+        if self.is_default {
+            create_folder_of(&self.path)?;
+        } else if !beside(&self.path, "lock").exists()
             && let Err(error @ ReadError::NoState) = read(&self.path)
         {
+            // Not even a lock file belongs beside a file of another kind.
             return Err(io::Error::other(error).into());
         }
         let lock = output_file::open_lock(&beside(&self.path, "lock"))?;
-        lock.try_lock().map_err(|error| match error {
+        // Another run holds the lock of the default file for a moment, and only this thread waits for it.
+        let locked = if self.is_default { lock.lock().map_err(TryLockError::Error) } else { lock.try_lock() };
+        locked.map_err(|error| match error {
             TryLockError::WouldBlock => SaveError::Locked,
             TryLockError::Error(error) => SaveError::Io(error),
         })?;
         self.entries.sections = match read(&self.path) {
             Ok(sections) => sections,
-            Err(ReadError::Format(why)) => {
+            Err(why) if why.is_damage(self.is_default) => {
                 let name = set_aside::rename(&self.path)?;
                 self.warn_once(&format!("was set aside as {}: {why}. lagtop starts anew", name.display()));
                 Vec::new()
@@ -167,6 +187,25 @@ impl Store {
             self.warned = Some(text);
         }
     }
+}
+
+/// Why a run would not continue from the default file, or could not save it.
+pub(crate) fn trouble_with_default_file(path: &Path) -> Option<String> {
+    match read(path) {
+        Err(why) if why.is_damage(true) => return Some("it is damaged, or a newer lagtop wrote it".to_owned()),
+        Err(why) => return Some(format!("it cannot be read: {why}")),
+        Ok(_) => {}
+    }
+    let folder = path.ancestors().skip(1).find(|folder| folder.exists())?;
+    if let Err(why) = rustix::fs::access(folder, rustix::fs::Access::WRITE_OK) {
+        return Some(format!("it cannot be written: {}", io::Error::from(why)));
+    }
+    let damaged = set_aside::names(path).next().filter(|old| old.exists())?;
+    Some(format!("a damaged one was set aside as {}", damaged.display()))
+}
+
+fn create_folder_of(path: &Path) -> io::Result<()> {
+    path.parent().map_or(Ok(()), |folder| DirBuilder::new().recursive(true).mode(0o700).create(folder))
 }
 
 /// Removes what a killed process has left under the temporary name, and nothing else.

@@ -27,7 +27,7 @@ fn state(cluster: &str, groups: &[(&str, i64)]) -> SavedState {
 }
 
 fn open(path: &Path) -> Store {
-    Store::open(path, Scope::default(), warn)
+    Store::open(&Location::Named(path.into()), Scope::default(), warn)
 }
 
 /// `topics` has a blank between the values of `--topic`.
@@ -50,6 +50,10 @@ fn text(state: &SavedState) -> String {
     let SavedState { cluster_id, groups } = state.clone();
     encode(&mut bytes, &Section { cluster_id, groups, topics: Vec::new() }, &[]).unwrap();
     String::from_utf8(bytes).unwrap()
+}
+
+fn default_limit(group: &Name) -> SavedLimit {
+    Monitor::default().limit_to_save(group)
 }
 
 #[test]
@@ -100,7 +104,7 @@ fn groups_that_a_run_does_not_watch_keep_their_entries_for_a_week() {
     let (path, week) = (folder.path().join("state"), 7 * 86_400_000);
     assert!(open(&path).save(&state("c", &[("a", 0), ("b", 10), ("gone", 10)])));
     let mut store = open(&path);
-    assert_eq!(store.entries.selected(|id| id.raw() == "b")[0], state("c", &[("b", 10)]));
+    assert_eq!(store.entries.selected(|id| id.raw() == "b", default_limit)[0], state("c", &[("b", 10)]));
     assert!(store.save(&state("c", &[("gone", 20)])) && store.save(&state("c", &[("new", week + 5)])));
     assert_eq!(read(&path), state("c", &[("b", 10), ("new", week + 5)]));
     assert_eq!(WARNINGS.take(), [""; 0]);
@@ -113,7 +117,7 @@ fn a_second_process_only_reads_until_the_first_has_ended() {
     let mut first = open(&path);
     first.save(&state("c", &[("a", 1)]));
     let mut second = open(&path);
-    assert_eq!(second.entries.selected(|_| true)[0], state("c", &[("a", 1)]));
+    assert_eq!(second.entries.selected(|_| true, default_limit)[0], state("c", &[("a", 1)]));
     assert!(!second.save(&state("c", &[("b", 2)])) && !second.save(&state("c", &[("b", 3)])));
     assert!(matches!(&WARNINGS.take()[..], [only] if only.contains("another process holds its lock")));
     first.save(&state("c", &[("a", 4)]));
@@ -157,8 +161,8 @@ fn an_incident_ends_for_all_selections_when_one_sees_its_partitions_recover() {
     let path = folder.path().join("state");
     fs::write(&path, VERSION_1).unwrap();
     for (topics, stays_open) in [("other", true), ("pay*", false)] {
-        Store::open(&path, scope(topics, true), warn).save(&state("week", &[("billing", 1)]));
-        let billing = &open(&path).entries.selected(|_| true)[0].groups[&Name::new("billing")];
+        Store::open(&Location::Named(path.clone()), scope(topics, true), warn).save(&state("week", &[("billing", 1)]));
+        let billing = &open(&path).entries.selected(|_| true, default_limit)[0].groups[&Name::new("billing")];
         assert_eq!(billing.incident.is_some(), stays_open, "{topics}");
     }
 }

@@ -25,6 +25,9 @@ pub(super) struct Checkup {
     pub mechanism: Option<String>,
     /// Properties of a client's file that lagtop has no use for.
     pub unused: Vec<String>,
+    /// The default state file, and any trouble with it. It is absent if the user has named a file, or turned it off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state_file: Option<String>,
     /// Whether the OIDC issuer gives a token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<Finding>,
@@ -196,6 +199,9 @@ impl Checkup {
         };
         if !self.unused.is_empty() {
             let _ = writeln!(text, "no use for: {}", self.unused.join(", "));
+        }
+        if let Some(state_file) = &self.state_file {
+            let _ = writeln!(text, "state file: {state_file}");
         }
         if let Some(token) = &self.token {
             let _ = write!(text, "\nissuer\n{}", token.text());

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use crate::cli::args::Doctor;
 use crate::cli::connection::Connection;
+use crate::cli::default_state::DefaultState;
 use crate::cli::error::UsageError;
 use crate::cli::settings::Settings;
 use crate::cli::sources::{self, Polling};
@@ -37,6 +38,7 @@ pub(in crate::cli) fn run(args: &Doctor, settings: &Settings) -> anyhow::Result<
     let connection = Connection::of(&settings.cluster)?;
     let launch = sources::launch(settings, &connection, Polling { probe_time: true, ..Polling::default() })?;
     let mut checkup = begin(&launch.settings, connection.unused);
+    checkup.state_file = settings.default_state.as_ref().map(DefaultState::describe);
     if checkup.servers.iter().any(Server::is_reached) && checkup.token.iter().all(|token| token.ok) {
         let properties = launch.settings.properties.clone();
         let begun = Instant::now();

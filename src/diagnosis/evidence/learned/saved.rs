@@ -12,6 +12,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::waits::PastWait;
 use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
 use crate::diagnosis::evidence::ledger::saved::SavedTopic;
+use crate::diagnosis::evidence::limits::rule_book::GroupSettings;
 use crate::diagnosis::evidence::recovery::DrainForecast;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::{LEARNED_WAIT_RETENTION, MIN_RARE_COMMIT_INTERVAL, PAGES_AFTER};
@@ -28,6 +29,9 @@ const OPEN_INCIDENT_RETENTION: Duration = Duration::from_hours(8784);
 pub(crate) struct SavedGroup {
     /// When lagtop last read the group.
     pub seen: Wall,
+    /// The limit under which the group was judged. A run with another one does not inherit its trouble.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit: Option<SavedLimit>,
     /// When lagtop last saw a consumer in the group.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     alive: Option<Wall>,
@@ -103,6 +107,16 @@ pub(crate) struct SavedGroup {
     /// Whether `ledger` names every topic that the group read. The next process then knows that any other one is new to it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub all_topics: bool,
+}
+
+/// A group's `--time-lag`, whether that is its own limit, and its `--lag`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SavedLimit(Seconds, bool, Option<u64>);
+
+impl SavedLimit {
+    pub(crate) fn of(settings: &GroupSettings) -> Self {
+        Self(settings.thresholds.time_lag.into(), settings.has_group_specific_time_lag_limit, settings.thresholds.lag)
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -340,6 +354,38 @@ impl SavedGroup {
         self.partitions.append(&mut other.partitions);
         self.partitions.sort_by_key(|partition| (partition.trouble.is_none(), partition.trouble));
         self
+    }
+
+    /// An entry without a limit counts for every one.
+    pub(crate) fn was_judged_under(&self, limit: Option<SavedLimit>) -> bool {
+        self.limit.zip(limit).is_none_or(|(own, other)| own == other)
+    }
+
+    pub(crate) fn has_trouble(&self) -> bool {
+        self.incident.is_some() || self.vanished
+    }
+
+    pub(crate) fn forget_trouble(&mut self) {
+        (self.incident, self.open_wait, self.recent_backlog, self.vanished) = (None, None, None, false);
+        (self.partitions, self.vanished_backlogs, self.hopeless) = (Vec::new(), Vec::new(), false);
+    }
+
+    /// Keeps what was learned, and the trouble that may have lasted. Anything can have happened in a long gap, so it shows
+    /// neither a loss nor that a group which has stopped meanwhile is missed. `commit_of` gives the present commits.
+    pub(crate) fn forget_all_but_lasting_trouble(
+        &mut self,
+        has_members: bool,
+        commit_of: impl Fn(&Name, i32) -> Option<i64>,
+    ) {
+        self.partitions.retain(|saved| {
+            let commit = commit_of(&saved.topic, saved.partition);
+            commit == saved.commit || (has_members && commit.is_some())
+        });
+        (self.ledger, self.all_topics, self.vanished_backlogs, self.leftover) = (Vec::new(), false, Vec::new(), false);
+        if !self.has_troubled_partition() {
+            self.forget_trouble();
+            self.alive = None;
+        }
     }
 
     fn has_troubled_partition(&self) -> bool {

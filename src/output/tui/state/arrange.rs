@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::Fold;
 use crate::diagnosis::view::{GroupView, View};
+use crate::model::Name;
 use crate::model::Problem;
 use crate::output::table::slices::SliceRow;
 use crate::output::tui::state::filter::Filter;

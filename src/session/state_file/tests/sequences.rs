@@ -79,8 +79,13 @@ impl Run {
         let (scope, mut preferences) =
             (scope(self.topics, self.is_live), crate::diagnosis::monitor::Preferences::default());
         preferences.thresholds.time_lag = self.time_lag;
-        let (mut file, mut monitor) =
-            StateFile::open(path, Monitor::new(preferences), scope, |_| self.selects_group, warn);
+        let (mut file, mut monitor) = StateFile::open(
+            &Location::Named(path.into()),
+            Monitor::new(preferences),
+            scope,
+            |_| self.selects_group,
+            warn,
+        );
         monitor.fold(Frame::Hello(Hello {
             format: FORMAT,
             started: Wall(self.start + self.clock_error),
