@@ -394,7 +394,7 @@ tests:
     promql_expr_test:
       - { eval_time: 30m, expr: 'last_over_time(ALERTS{alertname=~"Kafka.*"}[30m])', exp_samples: [] }
 
-  - name: dormant groups share one warning, and one for their losses; a generated id counts in neither
+  - name: dormant groups share one warning, and one for their losses; a console consumer counts in neither
     interval: 1m
     input_series:
       - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
@@ -427,6 +427,42 @@ tests:
               command: lagtop -b 'b'
     promql_expr_test:
       - { eval_time: 30m, expr: 'last_over_time(ALERTS{alertname=~"KafkaConsumer.*"}[30m])', exp_samples: [] }
+
+  - name: the groups of one owner that were found stopped share an alert, until one has run
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="a",severity="critical"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="b",severity="critical"}', values: 1x30 }
+      - { series: 'lagtop_group_severity{group="c",severity="critical"}', values: 1x30 }
+      - { series: 'lagtop_group_found_stopped{group="a"}', values: 1x30 }
+      - { series: 'lagtop_group_found_stopped{group="b"}', values: 1x20 stale }
+      - { series: 'lagtop_group_found_stopped{group="c"}', values: 1x30 }
+      - { series: 'lagtop_group_owner_info{group="a",owner="pay"}', values: 1x30 }
+      - { series: 'lagtop_group_owner_info{group="b",owner="pay"}', values: 1x30 }
+      - { series: 'lagtop_group_lost_records{group="c"}', values: 500x30 }
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, owner) (last_over_time(ALERTS{alertname=~"Kafka.*",alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="KafkaConsumerGroupsFoundStopped",owner="pay"}', value: 1 }
+          - { labels: '{alertname="KafkaConsumerGroupsFoundStopped"}', value: 1 }
+      - eval_time: 23m
+        expr: count by (group) (ALERTS{alertname="KafkaConsumerGroupCritical",alertstate="firing"})
+        exp_samples: [{ labels: '{group="b"}', value: 1 }]
+
+  - name: losses page unless they are all in topics that the group has dropped
+    interval: 1m
+    input_series:
+      - { series: 'lagtop_info{bootstrap="b"}', values: 1x10 }
+      - { series: 'lagtop_group_lost_records{group="dropped"}', values: 100+100x10 }
+      - { series: 'lagtop_group_unsubscribed_lost_records{group="dropped"}', values: 100+100x10 }
+      - { series: 'lagtop_group_lost_records{group="both"}', values: 150+100x10 }
+      - { series: 'lagtop_group_unsubscribed_lost_records{group="both"}', values: 100+100x10 }
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (group) (last_over_time(ALERTS{alertname="KafkaConsumerGroupLostRecords"}[10m]))
+        exp_samples: [{ labels: '{group="both"}', value: 1 }]
 
   - name: a critical group that vanishes has not recovered, and a state file that cannot be written is a warning
     interval: 1m

@@ -25,16 +25,21 @@ pub(crate) fn lagtop(args: &[&str]) -> Command {
     command(binary(), args)
 }
 
+/// Each run pays for its default state file, and learns nothing from an earlier one.
+fn new_state_home() -> String {
+    format!("{}/peers-state/{:x}", env!("CARGO_TARGET_TMPDIR"), fastrand::u64(..))
+}
+
 pub(crate) fn command(binary: &Path, args: &[&str]) -> Command {
     let mut command = Command::new(binary);
-    command.env_clear().env("HOME", "/nowhere").stdin(Stdio::null()).args(args);
+    command.env_clear().env("HOME", "/nowhere").env("XDG_STATE_HOME", new_state_home()).stdin(Stdio::null()).args(args);
     command
 }
 
 pub(crate) fn in_terminal(binary: &Path, args: &[&str], size: (u16, u16)) -> Terminal {
     let mut command = portable_pty::CommandBuilder::new(binary);
     command.args(args);
-    Terminal::run(command, size, &[])
+    Terminal::run(command, size, &[("XDG_STATE_HOME", &new_state_home())])
 }
 
 /// A program that watches continuously.

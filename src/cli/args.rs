@@ -60,9 +60,8 @@ pub struct Args {
     /// Select the groups that have this owner in the configuration file.
     #[arg(long = "owner", global = true, value_name = "GLOB", help_heading = "Configuration")]
     pub(super) owners: Vec<String>,
-    /// Keep open incidents and learned limits in this file across restarts, or nowhere with `off` [default: a file for
-    /// each cluster and login in $XDG_STATE_HOME/lagtop or ~/.local/state/lagtop].
-    #[allow(clippy::doc_markdown)] // it is the text of --help
+    /// Keep open incidents and learned limits in this file, or nowhere with `off` [default: a file
+    /// in ~/.local/state/lagtop].
     #[arg(long, global = true, value_name = "FILE", help_heading = "Configuration")]
     pub(super) state: Option<PathBuf>,
     /// What the groups' consumers run, if their client ids do not show it, such as spring, flink, quix or sarama.

@@ -10,8 +10,6 @@ use super::config::Environment;
 use crate::model::name::safe;
 use crate::session::state_file::trouble_with_default_file;
 
-/// The value of `--state` that turns the state file off.
-pub(super) const OFF: &str = "off";
 /// The properties that say who logs in. Two logins may see different groups. None of these is a secret.
 const LOGIN: [&str; 10] = [
     "security.protocol",

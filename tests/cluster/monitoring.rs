@@ -2,58 +2,18 @@
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 use std::fs::{self, File};
-use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, SystemTime};
 
 use lagtop::internal::model::Wall;
-use regex::Regex;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 
+use crate::prometheus::{ASSETS, Prometheus};
 use crate::support::exporter::{Exporter, get, samples};
 use crate::support::{
     Cluster, ClusterSpec, DEADLINE, GroupSpec, Proxy, Running, lagtop, reserved_address, run, shared, wait_until,
 };
-
-const ASSETS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/monitoring");
-
-struct Prometheus {
-    _process: Running,
-    address: String,
-}
-
-impl Prometheus {
-    /// Scrapes `target` every second. The alert rules are the shipped ones, but wait only for a second.
-    fn start(folder: &Path, target: &str) -> Self {
-        let rules = fs::read_to_string(format!("{ASSETS}/alerts.yml")).unwrap();
-        fs::write(folder.join("alerts.yml"), &*Regex::new("for: [0-9]+m").unwrap().replace_all(&rules, "for: 1s"))
-            .unwrap();
-        let config = json!({
-            "global": { "scrape_interval": "1s", "evaluation_interval": "1s" },
-            "rule_files": ["alerts.yml"],
-            "scrape_configs": [{ "job_name": "lagtop", "static_configs": [{ "targets": [target] }] }],
-        });
-        fs::write(folder.join("prometheus.yml"), config.to_string()).unwrap();
-        let address = reserved_address().to_string();
-        let mut command = Command::new("prometheus");
-        command.args(["--config.file=prometheus.yml", "--storage.tsdb.path=data", "--web.listen-address", &address]);
-        Self { _process: Running::start(command.current_dir(folder).stderr(Stdio::null())), address }
-    }
-
-    /// The first series that a query returns now.
-    fn query(&self, query: &str) -> Result<Value, String> {
-        let encoded: Vec<String> = query.bytes().map(|byte| format!("%{byte:02x}")).collect();
-        let (_, body) = get(&self.address, &format!("/api/v1/query?query={}", encoded.concat())).unwrap_or_default();
-        serde_json::from_str::<Value>(&body).unwrap_or_default().pointer("/data/result/0").cloned().ok_or(body)
-    }
-
-    /// Waits until a query returns series. Returns the first.
-    #[track_caller]
-    fn wait_for(&self, query: &str) -> Value {
-        wait_until(query, DEADLINE, || self.query(query))
-    }
-}
 
 #[test]
 #[ignore = "long: needs Prometheus and Alertmanager"]

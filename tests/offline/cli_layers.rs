@@ -6,9 +6,9 @@ use std::path::Path;
 use crate::arrows::{files, used};
 
 /// Each module may use those before it.
-const LAYERS: &str = "error harden property hide input parse help client_files secret_variables config args named \
-                      logging connection settings resolve clusters outputs signals sources recorded_limits recordings \
-                      terminal commands run mod";
+const LAYERS: &str = "error harden property hide input parse help client_files secret_variables config default_state \
+                      args named logging connection settings resolve clusters outputs signals sources \
+                      recorded_limits recordings terminal commands run mod";
 
 #[test]
 fn settings_flow_one_way_and_no_command_uses_another() {

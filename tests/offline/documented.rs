@@ -74,6 +74,8 @@ fn the_page_of_the_metrics_is_up_to_date() {
     // That snapshot has no series of these, and a header has no labels.
     let mut labels: BTreeMap<&str, Vec<&str>> = BTreeMap::from([
         ("lagtop_group_owner_info", vec!["group", "owner", "runbook"]),
+        ("lagtop_group_found_stopped", vec!["group"]),
+        ("lagtop_group_unsubscribed_lost_records", vec!["group"]),
         ("lagtop_group_vanished", vec!["group"]),
         ("lagtop_group_members_needed", vec!["group"]),
         ("lagtop_pattern_unmatched", vec!["pattern"]),

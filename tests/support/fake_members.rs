@@ -8,13 +8,14 @@ use bytes::{BufMut, Bytes, BytesMut};
 use kafka_protocol::messages::consumer_group_heartbeat_request::TopicPartitions;
 use kafka_protocol::messages::consumer_protocol_assignment::TopicPartition;
 use kafka_protocol::messages::join_group_request::JoinGroupRequestProtocol;
+use kafka_protocol::messages::leave_group_request::MemberIdentity;
 use kafka_protocol::messages::offset_commit_request::{OffsetCommitRequestPartition, OffsetCommitRequestTopic};
 use kafka_protocol::messages::sync_group_request::SyncGroupRequestAssignment;
 use kafka_protocol::messages::{
     ApiKey, ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, ConsumerProtocolAssignment,
-    ConsumerProtocolSubscription, GroupId, JoinGroupRequest, JoinGroupResponse, OffsetCommitRequest,
-    OffsetCommitResponse, RequestHeader, ResponseHeader, SyncGroupRequest, SyncGroupResponse, TopicName,
-    consumer_group_heartbeat_response,
+    ConsumerProtocolSubscription, GroupId, JoinGroupRequest, JoinGroupResponse, LeaveGroupRequest, LeaveGroupResponse,
+    OffsetCommitRequest, OffsetCommitResponse, RequestHeader, ResponseHeader, SyncGroupRequest, SyncGroupResponse,
+    TopicName, consumer_group_heartbeat_response,
 };
 use kafka_protocol::protocol::{Decodable, Encodable, HeaderVersion, StrBytes};
 
@@ -39,6 +40,11 @@ impl Request for JoinGroupRequest {
 impl Request for SyncGroupRequest {
     const KEY: ApiKey = ApiKey::SyncGroup;
     type Response = SyncGroupResponse;
+}
+
+impl Request for LeaveGroupRequest {
+    const KEY: ApiKey = ApiKey::LeaveGroup;
+    type Response = LeaveGroupResponse;
 }
 
 impl Request for OffsetCommitRequest {
@@ -143,6 +149,13 @@ impl FakeMembers {
         let mut group = FakeGroup { joins, commit };
         self.complete_rebalance(&mut group);
         group
+    }
+
+    /// Lets all members of a classic group leave.
+    pub(crate) fn leave(&mut self, FakeGroup { joins, commit }: FakeGroup) {
+        let members = joins.into_iter().map(|join| MemberIdentity::default().with_member_id(join.member_id));
+        let leave = LeaveGroupRequest::default().with_group_id(commit.group_id).with_members(members.collect());
+        assert_eq!(self.0[0].call(&leave).error_code, 0, "LeaveGroup of {:?}", leave.group_id);
     }
 
     /// Lets all members join again. Each gets the partitions that it had.

@@ -16,6 +16,7 @@ use crate::cli::property::{ConnectionLayer, Property, PropertyValue, is_secret};
 use crate::cli::secret_variables::SecretVariables;
 use crate::model::name::safe;
 use crate::model::nearest::did_you_mean;
+use crate::session::state_file;
 
 pub(super) type Value<'a> = Spanned<DeValue<'a>>;
 
@@ -68,10 +69,7 @@ impl<'a> Document<'a> {
                 (Kind::Count, toml::Value::Integer(count)) => count.to_string(),
                 (kind, toml::Value::String(text)) if kind != Kind::Switch => {
                     match expand(&text, false, self.environment) {
-                        Ok(text)
-                            if kind == Kind::Path
-                                && (key.name, &*text) != ("state", crate::cli::default_state::OFF) =>
-                        {
+                        Ok(text) if kind == Kind::Path && (key.name, &*text) != ("state", state_file::OFF) => {
                             expand_home(&locate(&text, self.folder())).display().to_string()
                         }
                         Ok(text) => text,

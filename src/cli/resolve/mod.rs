@@ -19,13 +19,14 @@ use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches};
 
 use super::args::{Args, Command};
 use super::config::{Arguments, Config, ConsumerFlags, Environment, KEYS, Key, Kind, Provenance};
-use super::default_state::{self, DefaultState};
+use super::default_state::DefaultState;
 use super::error::UsageError;
 use super::help;
 use super::parse::months_warning;
 use super::settings::CommonFlags;
 use crate::model::Name;
 use crate::output::tui;
+use crate::session::state_file;
 use command_line::{CommandLine, innermost, is_incomplete};
 use profiles::Selected;
 
@@ -162,7 +163,7 @@ fn complete(mut line: CommandLine<'_>, mut config: Config, environment: Environm
     record_origins(&line, command_matches, &mut config.provenance);
     let mut args = Args::from_arg_matches(&matches)?;
     args.default_state = default_state;
-    args.state.take_if(|path| path.as_os_str() == default_state::OFF);
+    args.state.take_if(|path| path.as_os_str() == state_file::OFF);
     // The variable is set for all commands.
     args.owners.retain(|_| WITH_OWNERS.contains(&line.command.get_name()));
     add_tables(&mut args, config, environment)?;

@@ -185,6 +185,9 @@ pub(crate) fn update_tracker(
     let settings = rules.settings_for_group(id);
     let seen = commits_confirmed_at(group, cluster_state);
     let now_by_rebalance_clock = started.map(|zero| zero.at(now).plus(rebalances.clock_ahead.unwrap_or_default()));
+    // Until this poll, a topic may have been critical only because its whole group had stopped.
+    let pages = |topic: &&Name| memory.incidents.has_critical_partition_in(topic);
+    let paging_without_listener: Vec<Name> = memory.topics_without_consumer.iter().filter(pages).cloned().collect();
     if past.is_none() {
         memory.first_live_poll_at.get_or_insert(now);
         update_topics_without_consumer(&mut memory.topics_without_consumer, partitions, rebalances);
@@ -194,9 +197,9 @@ pub(crate) fn update_tracker(
     // A deployment that drops a listener brings new members. The rebalances may leave the history, but the page stays.
     let is_topic_missed = |partition: &PartitionPoll<'_>| {
         is_named
+            || paging_without_listener.contains(partition.topic)
             || (has_lost_listener(partition.topic)
-                && (memory.incidents.has_critical_partition_in(partition.topic)
-                    || departed_last_subscriber(partition.topic, partition.partition, rebalances).is_some()))
+                && departed_last_subscriber(partition.topic, partition.partition, rebalances).is_some())
     };
     // Only partitions without a commit need it, and few groups have any.
     let events = if partitions.iter().any(|partition| partition.commit.is_none()) { &rebalances.side[..] } else { &[] };

@@ -168,7 +168,7 @@ fn by_verdict(group: &GroupView) -> SortKey {
     let shown = |severity| Urgency { severity, ..urgency };
     match urgency.severity {
         // Below all live trouble and the highlights, and above the groups that are fine.
-        _ if group.has_dormant_backlog() => SortKey::urgency(shown(Severity::Note), group.shown_lag()),
+        _ if group.has_dormant_backlog() => SortKey::urgency(shown(Severity::Unknown), group.shown_lag()),
         _ if group.is_dormant() => SortKey::number(Some(i32::MIN)).then(group.shown_lag()),
         severity => SortKey::urgency(
             shown(if is_highlighted && severity == Severity::Ok { Severity::Note } else { severity }),

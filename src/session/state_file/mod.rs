@@ -22,6 +22,8 @@ pub(crate) use entries::Scope;
 use store::Store;
 pub(crate) use store::trouble_with_default_file;
 
+/// The value of `--state` that turns the state file off.
+pub(crate) const OFF: &str = "off";
 /// The time between two saves of a process that keeps running. That is what `kill -9` can lose.
 const SAVE_INTERVAL: Duration = Duration::from_secs(60);
 /// How long the end of the program waits for the last save.

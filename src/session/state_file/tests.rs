@@ -3,7 +3,7 @@ use std::fs;
 
 use super::format::{FormatError, MAX_GROUP_BYTES, Section, decode, encode};
 use super::*;
-use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedPartition};
+use crate::diagnosis::evidence::learned::saved::{SavedGroup, SavedLimit, SavedPartition};
 use crate::diagnosis::evidence::learned::{LearnedBehavior, RaisedLimit, WaitKind};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::model::Wall;
@@ -99,15 +99,25 @@ fn the_topics_of_an_incident_push_nothing_out_of_its_entry() {
 }
 
 #[test]
-fn groups_that_a_run_does_not_watch_keep_their_entries_for_a_week() {
+fn groups_that_a_run_does_not_watch_keep_their_entries_for_15_days() {
     let folder = tempfile::tempdir().unwrap();
-    let (path, week) = (folder.path().join("state"), 7 * 86_400_000);
+    let (path, expiry) = (folder.path().join("state"), 15 * 86_400_000);
     assert!(open(&path).save(&state("c", &[("a", 0), ("b", 10), ("gone", 10)])));
     let mut store = open(&path);
     assert_eq!(store.entries.selected(|id| id.raw() == "b", default_limit)[0], state("c", &[("b", 10)]));
-    assert!(store.save(&state("c", &[("gone", 20)])) && store.save(&state("c", &[("new", week + 5)])));
-    assert_eq!(read(&path), state("c", &[("b", 10), ("new", week + 5)]));
+    assert!(store.save(&state("c", &[("gone", 20)])) && store.save(&state("c", &[("new", expiry + 5)])));
+    assert_eq!(read(&path), state("c", &[("b", 10), ("new", expiry + 5)]));
     assert_eq!(WARNINGS.take(), [""; 0]);
+}
+
+#[test]
+fn runs_take_turns_with_the_default_file() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("lagtop/state");
+    let [mut first, mut second] = [0, 1].map(|_| Store::open(&Location::Default(path.clone()), Scope::default(), warn));
+    assert!(first.save(&state("c", &[("a", 1)])) && second.save(&state("c", &[("b", 2)])));
+    assert!(first.save(&state("c", &[("a", 3)])));
+    assert_eq!(read(&path), state("c", &[("a", 3), ("b", 2)]));
 }
 
 #[test]

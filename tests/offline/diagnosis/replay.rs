@@ -17,13 +17,17 @@ pub(super) const END: &str = "24:00:00";
 /// A group after each poll, with the UTC time of day in milliseconds.
 pub(super) type Moments = Vec<(i64, Arc<GroupView>)>;
 
-/// The frames of a recording, without other groups than `id` if that is given.
+/// The frames of a recording, without other groups than `id` if that is given. That group was created for the recording,
+/// but stands for a service. So lagtop must not see it appear, or a clean stop within 15 min would make it a leftover.
 pub(super) fn frames(recording: &str, id: Option<&str>) -> impl Iterator<Item = Frame> {
     let mut stream = Stream::open(File::open(path(recording)).expect("a file")).expect("a recording");
+    let mut awaits_group = id.is_some();
     // Some recorders were killed, so their last block has no end.
     std::iter::from_fn(move || stream.next_frame().ok().flatten()).map(move |mut frame| {
         if let Frame::Full(Stamped { body, .. }) | Frame::Partial(Stamped { body, .. }) = &mut frame {
             body.groups.retain(|group, _| id.is_none_or(|id| group.raw() == id));
+            awaits_group &= body.groups.is_empty();
+            body.progress.iter_mut().for_each(|progress| progress.all_seen &= !awaits_group);
         }
         frame
     })

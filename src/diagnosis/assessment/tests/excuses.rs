@@ -31,8 +31,8 @@ fn the_rhythm_of_a_sink_excuses_it_until_a_commit_is_late() {
 
 #[test]
 #[ignore = "long: simulates a day"]
-fn a_day_without_a_subscriber_ends_a_warning_but_no_page() {
-    for (hangs_first, expected) in [(false, Severity::Ok), (true, Severity::Critical)] {
+fn a_day_without_a_subscriber_ends_its_warning() {
+    for hangs_first in [false, true] {
         let mut scene = Scene::new(&[&[0, 1]]);
         scene.for_seconds(400, |scene, _| {
             scene.write(10);
@@ -42,10 +42,10 @@ fn a_day_without_a_subscriber_ends_a_warning_but_no_page() {
         });
         (scene.members, scene.subscribed) = (vec![vec![]], Some(vec!["other"]));
         let group = scene.for_seconds(700, |scene, _| scene.write(10));
-        assert_eq!(group.judgement.severity, expected.min(Severity::Warn));
+        assert_eq!(group.judgement.severity, Severity::Warn);
         let group = scene.for_seconds(24 * 3600, |_, _| {});
-        assert_eq!(group.judgement.severity, expected.min(Severity::Note));
-        assert_eq!(excuses(&group) == ["Abandoned(86400s)"], !hangs_first);
+        assert_eq!(group.judgement.severity, Severity::Note);
+        assert_eq!(excuses(&group), ["Abandoned(86400s)"]);
     }
 }
 

@@ -4,6 +4,7 @@
 
 mod advice;
 mod consumers;
+mod duty;
 mod events;
 mod excuses;
 mod figures;

@@ -177,7 +177,10 @@ fn nobody_reads() {
     assert_eq!(of(&nobody(subscribed, false)), (Verdict::Stopped, Severity::Critical, "no_owner"));
     assert_eq!(of(&nobody(subscribed, true)), (Verdict::Stopped, Severity::Critical, "no_owner"));
     let left = Owner::Nobody { subscribed: false };
-    assert_eq!(of(&nobody(left, true)), (Verdict::Stopped, Severity::Warn, "not_subscribed"));
+    let mut dropped = nobody(left, true);
+    assert_eq!(of(&dropped), (Verdict::Stopped, Severity::Critical, "not_subscribed"));
+    dropped.commit.duty = crate::diagnosis::evidence::Duty::Unsubscribed;
+    assert_eq!(of(&dropped), (Verdict::Stopped, Severity::Warn, "not_subscribed"));
     let none = Scene { lag: PartitionLag::Known(0), ..nobody(subscribed, true) };
     assert_eq!(of(&none), (Verdict::Ok, Severity::Note, "no_owner"));
     // A consumer that assigns itself is judged like any other.

@@ -127,6 +127,36 @@ fn a_run_on_any_topic_of_an_incident_inherits_it() {
 }
 
 #[test]
+fn a_page_is_neither_inherited_nor_ended_under_another_limit() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("state");
+    let lenient = |start| Run { time_lag: Duration::from_hours(100), ..check("eu", start) };
+    assert_eq!(Run { polls: 10, ..check("eu", DEATH - 5 * MINUTE) }.on(&path), Some(Severity::Critical));
+    for minutes in [10, 20] {
+        assert_ne!(lenient(DEATH + minutes * MINUTE).on(&path), Some(Severity::Critical));
+        assert_eq!(check("eu", DEATH + (minutes + 5) * MINUTE).on(&path), Some(Severity::Critical));
+    }
+}
+
+#[test]
+fn after_a_week_only_the_trouble_that_lasts_is_remembered() {
+    let after_week = |first: Run| {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("state");
+        first.on(&path);
+        let severity = check("eu", DEATH + 7 * DAY).on(&path);
+        let saved = serde_json::to_value(&read(&path).groups[&Name::new("billing")]).unwrap();
+        (severity == Some(Severity::Critical), saved.get("alive").is_some(), saved["ledger"][0].get("unread").is_some())
+    };
+    assert_eq!(after_week(Run { polls: 10, ..check("eu", DEATH - 5 * MINUTE) }), (true, true, false));
+    assert_eq!(
+        after_week(Run { polls: 10, ..check("eu", DEATH - DAY) }),
+        (false, false, false),
+        "it was retired since"
+    );
+}
+
+#[test]
 fn no_run_loses_an_open_incident() {
     const CLUSTERS: [&str; 2] = ["eu", "us"];
     const WITH_TOPIC: [&str; 5] = ["", "billing", "billing other", "other,billing", "bill*"];

@@ -34,9 +34,9 @@ fn run(history: &mut WaitHistory, minutes: std::ops::Range<u32>) {
 }
 
 #[test]
-fn it_is_the_second_highest_of_a_week() {
+fn it_is_the_second_highest_of_15_days() {
     let mut history = WaitHistory::default();
-    let waits = [(0, 30), (5, 31), (100, 110), (200, 290), (300, 305), (10_200, 10_202)];
+    let waits = [(0, 30), (5, 31), (100, 110), (200, 290), (300, 305), (21_720, 21_722)];
     let usual = waits.map(|(from, until)| add(&mut history, watched(WaitKind::Backlog, from, until), until));
     assert_eq!(usual, [None, None, Some(10), Some(30), Some(30), Some(5)]);
     assert_eq!([WaitKind::Pause, WaitKind::Absence].map(|kind| history.usual_wait_length(kind)), [None; 2]);
@@ -189,4 +189,34 @@ fn one_outage_counts_once_although_short_waits_end_between_its_partitions() {
         history.learn_from_ended_wait(watched(WaitKind::Backlog, began, ended), MINUTE, minute(ended));
     }
     assert_eq!(history.usual_wait_length(WaitKind::Backlog), None);
+}
+
+#[test]
+fn long_runs_are_a_job_once_five_were_punctual() {
+    let usual_after = |returns: &[u32]| {
+        let mut history = WaitHistory::default();
+        for &back in returns {
+            add(&mut history, watched(WaitKind::Absence, back - 90, back), back);
+            (back..back + 25).for_each(|now| history.observe_on_time_commit(minute(now)));
+        }
+        history.usual_wait_length(WaitKind::Absence).map(|usual| usual.as_secs() / 60)
+    };
+    assert_eq!(usual_after(&[120, 240, 360, 480]), Some(90));
+    assert_eq!(usual_after(&[120, 240, 360]), None);
+    assert_eq!(usual_after(&[120, 240, 420, 540]), None, "outages");
+    assert_eq!(usual_after(&[1440, 2880, 4320, 5760]), None, "a daily rest excuses only its hours");
+}
+
+#[test]
+fn two_weekends_excuse_the_third_and_no_weekday() {
+    const DAY: u32 = 1440;
+    let mut history = WaitHistory::default();
+    let runs: Vec<u32> = (0..19).filter(|day| day % 7 < 5).collect();
+    for [before, day] in runs.array_windows() {
+        add(&mut history, watched(WaitKind::Absence, before * DAY + 10, day * DAY), day * DAY);
+    }
+    let is_excused = |day: u32| {
+        history.daily_downtimes().iter().any(|rest| rest.consume_deadline_for_record(minute(day * DAY + 10)).is_some())
+    };
+    assert_eq!([18, 21, 22].map(is_excused), [true, false, false]);
 }
