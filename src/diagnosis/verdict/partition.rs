@@ -2,7 +2,7 @@
 
 use super::rules::{distance, position, readers, rebalancing, silence, uncommitted, unread, unreadable, unused};
 use super::{Finding, Judgement, RuleInput};
-use crate::diagnosis::evidence::{Duty, PartitionLag};
+use crate::diagnosis::evidence::{Dormancy, Duty, PartitionLag};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::tuning::COMPLETE;
 
@@ -14,7 +14,9 @@ pub(crate) fn judge(partition: &RuleInput<'_>) -> Judgement {
     };
     let mut findings = apply_rules(partition);
     if partition.signs.duty == Duty::Unsubscribed {
-        findings.iter_mut().for_each(|finding| finding.severity = finding.severity.max(Severity::Warn));
+        for finding in &mut findings {
+            finding.severity = finding.severity.max(Severity::Warn);
+        }
     }
     Judgement::from_findings(findings, completeness)
 }
@@ -41,9 +43,9 @@ fn apply_rules(partition: &RuleInput<'_>) -> Vec<Finding> {
         && let Some(dormant) = readers::find_dormant_group(partition)
     {
         // The losses of a dormant group count, but never page. Nobody misses those of a console consumer.
-        let severity = dormant.severity;
-        let lost = position::find_lost_records(partition).filter(|_| has_lost_records && severity == Severity::Warn);
-        return [dormant].into_iter().chain(lost.map(|lost| Finding { severity, ..lost })).collect();
+        let is_missed = has_lost_records && partition.signs.duty.dormancy() != Some(Dormancy::Console);
+        let lost = position::find_lost_records(partition).filter(|_| is_missed);
+        return [dormant].into_iter().chain(lost.map(|lost| Finding { severity: Severity::Warn, ..lost })).collect();
     }
     findings.extend(
         [position::find_lost_records, position::find_skipped_records, position::find_commit_rewind]

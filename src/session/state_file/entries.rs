@@ -137,11 +137,10 @@ fn keep_beside(own: &Section, others: &mut Vec<Section>, (id, group): (&Name, Sa
     let has_room = |section: &&mut Section| {
         (&section.cluster_id, &section.topics) == (&own.cluster_id, &own.topics) && !section.groups.contains_key(id)
     };
-    match others.iter_mut().find(has_room) {
-        Some(section) => _ = section.groups.insert(id.clone(), group),
-        None => {
-            let (cluster_id, topics) = (own.cluster_id.clone(), own.topics.clone());
-            others.push(Section { cluster_id, topics, groups: [(id.clone(), group)].into() });
-        }
+    if let Some(section) = others.iter_mut().find(has_room) {
+        section.groups.insert(id.clone(), group);
+    } else {
+        let (cluster_id, topics) = (own.cluster_id.clone(), own.topics.clone());
+        others.push(Section { cluster_id, topics, groups: [(id.clone(), group)].into() });
     }
 }

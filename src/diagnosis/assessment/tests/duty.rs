@@ -89,6 +89,20 @@ fn only_one_short_run_of_a_new_group_leaves_a_leftover() {
 }
 
 #[test]
+fn a_leftover_is_a_note_while_its_records_are_on_time() {
+    let mut scene = new_group(naming("*"), 120);
+    stop(&mut scene);
+    assert_eq!(scene.for_seconds(30, |scene, _| scene.write(10)).judgement.severity, Severity::Note);
+}
+
+#[test]
+fn a_new_group_that_hangs_before_it_leaves_is_in_service() {
+    let mut scene = new_group(naming("*"), 120);
+    scene.for_seconds(50, |scene, _| scene.write(10));
+    assert_eq!(after_stop(&mut scene), (Severity::Critical, None));
+}
+
+#[test]
 fn a_dropped_topic_and_its_losses_page_only_if_the_user_named_the_group() {
     let with_loss = |pattern| {
         let mut scene = Scene { monitor: naming(pattern), subscribed: Some(vec!["other"]), ..Scene::new(&[&[]]) };

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::track::PartitionReading;
 use super::usage::FirstRun;
 use super::{AgeTrend, Dormancy, Duty, GroupPoll, PartitionEvidence, PollContext, Tracker};
-use crate::diagnosis::rebalances::DepartureCause;
+use crate::diagnosis::rebalances::{DepartedMember, DepartureCause};
 use crate::diagnosis::tuning::{COMMIT_GRACE, DORMANT_AFTER, MAX_ASSUMED_COMMIT_INTERVAL, MIN_SERVICE_TIME};
 use crate::model::group_id::is_console_consumer;
 use crate::model::{At, GroupState};
@@ -46,7 +46,9 @@ impl Tracker {
         if of_group == Duty::InService {
             self.assign_duties_in_service(readings, evidence, context);
         } else {
-            evidence.iter_mut().for_each(|partition| partition.signs.duty = of_group);
+            for partition in evidence {
+                partition.signs.duty = of_group;
+            }
         }
         stopped_by
     }
@@ -115,14 +117,12 @@ impl Tracker {
             // A new collector knows no times of commits until it has read `__consumer_offsets`.
             usage.stopped_by_commit = context.newest_commit_timestamp.map(|_| last_commit).or(usage.stopped_by_commit);
         }
-        match self.learned.last_had_consumers_at {
-            Some(alive) => poll.session_start_time.unwrap_or_default().when(alive),
-            None => {
-                let by_commit = context.newest_commit_timestamp.map(|_| last_commit).or(usage.stopped_by_commit);
-                let stopped_by = by_commit.or(by_records).map_or(last_commit, |at| at.min(last_commit));
-                context.rebalanced_at.map_or(stopped_by, |emptied| emptied.max(stopped_by))
-            }
+        if let Some(alive) = self.learned.last_had_consumers_at {
+            return poll.session_start_time.unwrap_or_default().when(alive);
         }
+        let by_commit = context.newest_commit_timestamp.map(|_| last_commit).or(usage.stopped_by_commit);
+        let stopped_by = by_commit.or(by_records).map_or(last_commit, |at| at.min(last_commit));
+        context.rebalanced_at.map_or(stopped_by, |emptied| emptied.max(stopped_by))
     }
 
     /// A group in service need not be on time in a topic that it has dropped, nor with a backlog that it has always had.
@@ -168,9 +168,18 @@ fn oldest_unread_in_every_topic(readings: &[PartitionReading<'_>]) -> Option<At>
     by_topic.filter_map(oldest_of).max()
 }
 
+/// Whether a member has crashed, or had stopped committing the records that waited for it before it left.
 fn has_seen_crash(poll: &GroupPoll<'_>) -> bool {
-    let mut departures = poll.rebalances.iter().flat_map(|rebalance| &rebalance.gone.list);
-    departures.any(|gone| !matches!(gone.why.verdict, DepartureCause::Left | DepartureCause::CannotTell))
+    poll.rebalances.iter().flat_map(|rebalance| &rebalance.gone.list).any(|DepartedMember { why, .. }| {
+        match why.verdict {
+            DepartureCause::Left => false,
+            DepartureCause::CannotTell => {
+                why.lag_waiting != Some(false)
+                    && why.quiet.is_some_and(|quiet| quiet.saturating_sub(why.quiet_error) > COMMIT_GRACE)
+            }
+            _ => true,
+        }
+    })
 }
 
 /// How long the consumer of a retry topic leaves its records alone, if this poll shows that. A backlog that has paged is

@@ -89,10 +89,10 @@ impl Tracker {
         self.topics.iter().filter(move |(_, tracks)| tracks.iter().any(has_late_backlog)).map(|(topic, _)| topic)
     }
 
-    /// `None` if the group had read everything, or is a leftover.
+    /// `None` if the group had read everything.
     pub(crate) fn into_deleted_group(mut self) -> Option<DeletedGroup> {
         self.expire_topics(|_| true);
-        (self.usage.has_lost_commits_with_lag && !self.learned.is_leftover).then(|| DeletedGroup {
+        self.usage.has_lost_commits_with_lag.then(|| DeletedGroup {
             first_seen_at: self.usage.first_seen_at,
             ledger: self.ledger.without_running_total(),
         })

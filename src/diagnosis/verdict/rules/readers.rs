@@ -72,8 +72,17 @@ pub(in crate::diagnosis::verdict) fn find_scheduled_job_between_runs(partition: 
 pub(in crate::diagnosis::verdict) fn find_dormant_group(partition: &RuleInput<'_>) -> Option<Finding> {
     let dormancy = partition.signs.duty.dormancy()?;
     // Only its owner can tell a retired group from a service that died unnoticed.
-    let severity = if dormancy == Dormancy::Console { Severity::Note } else { Severity::Warn };
+    let severity = match dormancy {
+        Dormancy::Console => Severity::Note,
+        // A service that scales to zero looks like a leftover until its second run.
+        Dormancy::Leftover if is_on_time(&distance::judge_partition_lag(partition)) => Severity::Note,
+        Dormancy::Leftover | Dormancy::StoppedFor(_) => Severity::Warn,
+    };
     Some(Finding::new(severity, Verdict::Stopped, Readers::Dormant { lag: partition.unread_records(), dormancy }))
+}
+
+fn is_on_time(symptom: &Finding) -> bool {
+    matches!(symptom.reason, Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }))
 }
 
 /// Reports unread records that no consumer is there to read; `None` if the partition has or may have a consumer. The
@@ -88,7 +97,7 @@ pub(in crate::diagnosis::verdict) fn find_missing_consumer(
         return None;
     }
     let severity = match symptom.reason {
-        Reason::Distance(Distance::Within { .. } | Distance::InFlight { .. }) => Severity::Note,
+        _ if is_on_time(symptom) => Severity::Note,
         Reason::Distance(Distance::WatchedShortly { .. }) => Severity::Warn,
         _ if partition.exceeds_lag_or_time_lag_limit() => Severity::Critical,
         _ => Severity::Warn,
