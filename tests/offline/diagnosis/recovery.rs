@@ -77,9 +77,9 @@ fn an_interpolated_past_is_neither_an_excuse_nor_an_incident() {
 
 #[test]
 #[ignore = "long: replays whole recordings"]
-fn a_generated_id_with_a_successor_is_set_aside() {
+fn a_generated_id_with_a_successor_is_a_dormant_warning() {
     let ran = run(&mut lagtop(&["check", &path("uuid-groups"), "--at", "05:22:00 UTC"]));
-    assert!(ran.code == Some(0) && ran.out.contains(" set aside"), "{ran:?}");
+    assert!(ran.code == Some(1) && ran.out.contains("dormant: left by"), "{ran:?}");
 }
 
 #[test]

@@ -63,7 +63,8 @@ fn the_first_advice_answers_the_verdict() {
     });
     at("never-assigned/checkout", "05:16:00", |group| begins_with(group, "shared_group_id", "two applications"));
     at("two-b", "05:31:50", |group| begins_with(group, "stuck_record", "two-b-6"));
-    throughout("retry-topic/mailer-retry-160000", "05:02:00", END, |it| begins_with(it, "waits_on_purpose", "retry"));
+    // Its records wait no longer than its name says.
+    throughout("retry-topic/mailer-retry-160000", "05:02:00", END, |it| it.advice().is_empty());
     throughout("mirror-target/shipping", "05:08:00", "05:42:00", |it| {
         it.advice().iter().all(|it| it.text().contains("MirrorMaker"))
     });
