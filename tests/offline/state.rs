@@ -127,7 +127,7 @@ fn check_is_not_ok_after_its_state_was_lost() {
     let folder = tempfile::tempdir().unwrap();
     let healthy = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/recordings/offsets/uuid-groups.lagtop");
     let check =
-        || run(lagtop(&["check", healthy, "--at", "05:12:00 UTC", "--state", "state"]).current_dir(&folder)).code;
+        || run(lagtop(&["check", healthy, "--at", "05:10:00 UTC", "--state", "state"]).current_dir(&folder)).code;
     assert_eq!(check(), Some(0));
     fs::write(folder.path().join("state"), r#"{"lagtop_state":1,"gro"#).unwrap();
     assert_eq!([check(), check()], [Some(3); 2]);
