@@ -222,12 +222,15 @@ impl Monitor {
         }
         for (id, mut saved) in appeared {
             let memory = self.group_memories.entry(id.clone()).or_default();
-            match self.groups.get(&id).filter(|_| now.since(saved.seen) > MAX_BRIDGED_GAP) {
-                Some(group) => saved.forget_all_but_lasting_trouble(
-                    !group.members_and_assignments.outline.members.is_empty(),
-                    |topic, partition| Some(group.commits.as_ref()?.get(topic, partition)?.offset),
-                ),
-                None => memory.evidence_tracker.ledger.restore(&saved.take_ledger(), saved.seen, started),
+            if now.since(saved.seen) > MAX_BRIDGED_GAP
+                && let Some(group) = self.groups.get(&id)
+            {
+                let has_members = !group.members_and_assignments.outline.members.is_empty();
+                saved.forget_all_but_lasting_trouble(has_members, |topic, partition| {
+                    Some(group.commits.as_ref()?.get(topic, partition)?.offset)
+                });
+            } else {
+                memory.evidence_tracker.ledger.restore(&saved.take_ledger(), saved.seen, started);
             }
             if saved.all_topics {
                 memory.evidence_tracker.ledger.knew_all_topics_at(started.when(saved.seen));

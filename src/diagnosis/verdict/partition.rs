@@ -44,7 +44,7 @@ fn apply_rules(partition: &RuleInput<'_>) -> Vec<Finding> {
     {
         // The losses of a dormant group count, but never page. Nobody misses those of a console consumer.
         let is_missed = has_lost_records && partition.signs.duty.dormancy() != Some(Dormancy::Console);
-        let lost = position::find_lost_records(partition).filter(|_| is_missed);
+        let lost = if is_missed { position::find_lost_records(partition) } else { None };
         return [dormant].into_iter().chain(lost.map(|lost| Finding { severity: Severity::Warn, ..lost })).collect();
     }
     findings.extend(

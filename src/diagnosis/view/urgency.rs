@@ -51,7 +51,7 @@ impl GroupView {
             fold,
             loses_records_soon: Reverse(self.loses_records_soon),
             verdict: if fold.is_some() { Verdict::Stopped } else { verdict },
-            stopped_by: Reverse(self.stopped_by.filter(|_| severity <= Severity::Warn)),
+            stopped_by: Reverse(if severity <= Severity::Warn { self.stopped_by } else { None }),
         }
     }
 }

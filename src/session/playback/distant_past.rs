@@ -167,7 +167,7 @@ struct Sightings {
 
 impl Sightings {
     fn observe(&mut self, monitor: &Monitor) {
-        // Nothing is saved of a generated id.
+        // Nothing is saved of a console consumer.
         for group in monitor.view().groups.iter().filter(|group| !is_console_consumer(&group.id)) {
             let Some(age) = group.time_lag.at_least() else { continue };
 

@@ -69,8 +69,10 @@ impl GroupLimits {
 
     /// How long the records of a topic are meant to wait. Nothing raises a group's own limit.
     pub(super) fn retry_delay(&self, topic: &Name) -> Duration {
-        let found = self.retry_delays.iter().find(|(retry_topic, _)| retry_topic == topic);
-        if self.configured.is_group_specific() { Duration::ZERO } else { found.and_then(|it| it.1).unwrap_or_default() }
+        if self.configured.is_group_specific() {
+            return Duration::ZERO;
+        }
+        self.retry_delays.iter().find(|(known, _)| known == topic).and_then(|(_, delay)| *delay).unwrap_or_default()
     }
 
     fn limit_for_retry_topic(&self, topic: &Name) -> Option<RaisedLimit> {

@@ -112,15 +112,15 @@ impl Tracker {
             // Old samples of a log are thinned out, which must not make a stop younger.
             [usage.stopped_by_records, oldest_unread_in_every_topic(readings)].into_iter().flatten().min()
         };
+        // A new collector knows no times of commits until it has read `__consumer_offsets`.
+        let by_commit =
+            if context.newest_commit_timestamp.is_some() { Some(last_commit) } else { usage.stopped_by_commit };
         if !poll.is_history_replay {
-            usage.stopped_by_records = by_records;
-            // A new collector knows no times of commits until it has read `__consumer_offsets`.
-            usage.stopped_by_commit = context.newest_commit_timestamp.map(|_| last_commit).or(usage.stopped_by_commit);
+            (usage.stopped_by_commit, usage.stopped_by_records) = (by_commit, by_records);
         }
         if let Some(alive) = self.learned.last_had_consumers_at {
             return poll.session_start_time.unwrap_or_default().when(alive);
         }
-        let by_commit = context.newest_commit_timestamp.map(|_| last_commit).or(usage.stopped_by_commit);
         let stopped_by = by_commit.or(by_records).map_or(last_commit, |at| at.min(last_commit));
         context.rebalanced_at.map_or(stopped_by, |emptied| emptied.max(stopped_by))
     }

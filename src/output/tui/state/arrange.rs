@@ -3,10 +3,8 @@
 use std::sync::Arc;
 
 use crate::diagnosis::rank::Severity;
-use crate::diagnosis::view::Fold;
-use crate::diagnosis::view::{GroupView, View};
-use crate::model::Name;
-use crate::model::Problem;
+use crate::diagnosis::view::{Fold, GroupView, View};
+use crate::model::{Name, Problem};
 use crate::output::table::slices::SliceRow;
 use crate::output::tui::state::filter::Filter;
 use crate::output::tui::state::list::List;

@@ -61,7 +61,7 @@ pub(crate) struct GroupIndex {
     stale: bool,
     /// Groups were replaced since the last view.
     unsorted: bool,
-    /// The group whose row stands for all dormant groups with unread records, if they are folded.
+    /// For each folded row, the group in whose place it stands.
     folded_into: Vec<(Name, Fold)>,
 }
 
@@ -177,9 +177,11 @@ impl GroupIndex {
             accepted.then(|| (group.id.clone(), place))
         };
         let mut rows: Vec<(Name, usize)> = self.order.iter().filter_map(|place| shown(*place)).collect();
-        let may_fold = filter.text().is_empty() && !filter.only_marked;
         self.folded_into.clear();
-        for fold in Fold::ALL.into_iter().filter(|_| may_fold) {
+        if !filter.text().is_empty() || filter.only_marked {
+            return rows;
+        }
+        for fold in Fold::ALL {
             let is_folded = |(_, place): &(Name, usize)| groups[*place].fold() == Some(fold);
             if fold.applies_to(rows.iter().filter(|row| is_folded(row)).count())
                 && let Some((first, _)) = rows.iter().find(|row| is_folded(row)).cloned()
