@@ -39,6 +39,8 @@ const MAX_FETCH_WAIT: Duration = Duration::from_millis(500);
 /// How long a reader that has caught up waits for the rest of an answer. librdkafka hands over its partitions one by
 /// one, and each would otherwise wake the reader and the collector.
 const GATHER: Duration = Duration::from_millis(15);
+/// How often the positions are read while nothing arrives. Each read asks librdkafka's main thread for the assignment.
+const IDLE_FLUSH_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How the reader fetches. While it catches up, brokers answer at once, since there is enough to read. Later a broker
 /// holds a request until there is as much again, or for the fetch wait: that is how late an event may be. Groups commit
@@ -238,8 +240,10 @@ impl Reader {
 
     /// Waits for the next answer of a broker, and takes all that it brought.
     fn read(&mut self) -> Result<(), Closed> {
-        let consumer = Arc::clone(&self.consumer);
-        let Some(first) = consumer.poll(Duration::from_millis(200)) else { return Ok(()) };
+        let (consumer, began) = (Arc::clone(&self.consumer), Instant::now());
+        let may_wait = || began.elapsed() < IDLE_FLUSH_INTERVAL && !self.stop.load(Ordering::Acquire);
+        let mut polls = std::iter::from_fn(|| may_wait().then(|| consumer.poll(Duration::from_millis(200))));
+        let Some(first) = polls.find_map(|polled| polled) else { return Ok(()) };
         self.take(first)?;
         let mut may_wait = self.unread.is_empty();
         for _ in 1..BATCH {
