@@ -148,9 +148,10 @@ impl AssessedGroup {
     /// The verdict on one of the group's partitions.
     pub(crate) fn judgement_of(&self, row: &PartitionView) -> &Judgement {
         static UNKNOWN: LazyLock<Judgement> = LazyLock::new(Judgement::default);
-        let index =
-            self.partitions.binary_search_by(|own| (&own.topic, own.partition).cmp(&(&row.topic, row.partition)));
-        index.ok().and_then(|index| self.partition_judgements.get(index)).unwrap_or(&UNKNOWN)
+        let index = self.partitions.element_offset(row).or_else(|| {
+            self.partitions.binary_search_by(|own| (&own.topic, own.partition).cmp(&(&row.topic, row.partition))).ok()
+        });
+        index.and_then(|index| self.partition_judgements.get(index)).unwrap_or(&UNKNOWN)
     }
 
     /// Whether the group's verdict is still OK, although its lag grows and records are produced faster than it can

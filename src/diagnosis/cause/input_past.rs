@@ -6,6 +6,7 @@
 //!
 //! If the input rose before lagtop started, timestamps do not show whether the members slowed down as well.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::lag_rise::LagRise;
@@ -31,7 +32,7 @@ pub(crate) struct InputPast {
     /// The records per second in each [`INPUT_CHART_STEP`] before `until`, newest first.
     pub rates: Box<[f32]>,
     pub until: At,
-    members: Box<[(Name, MemberPast)]>,
+    members: BTreeMap<Name, MemberPast>,
 }
 
 /// The past of the partitions that one member owns.
@@ -94,7 +95,7 @@ impl InputPast {
     }
 
     pub(super) fn of_member(&self, id: &Name) -> Option<MemberPast> {
-        self.members.iter().find(|(known, _)| known == id).map(|(_, past)| *past)
+        self.members.get(id).copied()
     }
 }
 

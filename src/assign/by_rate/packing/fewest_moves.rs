@@ -32,6 +32,8 @@ struct Search<'a, 'b> {
     own: Vec<Vec<u32>>,
     /// The partitions that have moved in this branch, or whose moves were all tried.
     is_decided: Vec<bool>,
+    /// [`Self::least_moves_from`] of each member. A move changes that only for its giver and its receiver.
+    least_moves: Vec<Option<usize>>,
     steps_left: usize,
     found: Option<Vec<u32>>,
 }
@@ -70,7 +72,16 @@ impl Packing<'_> {
         }
         let mut budgets = 0..planned_moves - self.moves;
         let is_decided = vec![false; self.owners.len()];
-        let mut search = Search { packing: self, requirements, own, is_decided, steps_left: MAX_STEPS, found: None };
+        let mut search = Search {
+            packing: self,
+            requirements,
+            own,
+            is_decided,
+            least_moves: Vec::new(),
+            steps_left: MAX_STEPS,
+            found: None,
+        };
+        search.bound_all();
         budgets.find_map(|moves| {
             search.branch(moves);
             search.found.take()
@@ -95,11 +106,19 @@ impl Search<'_, '_> {
         Some(moves.max(usize::from(is_too_busy)).max(held.len().saturating_sub(required.max_partitions)))
     }
 
+    fn bound(&mut self, member: usize) {
+        self.least_moves[member] = self.least_moves_from(member);
+    }
+
+    fn bound_all(&mut self) {
+        self.least_moves = (0..self.own.len()).map(|member| self.least_moves_from(member)).collect();
+    }
+
     fn branch(&mut self, moves_left: usize) {
         let members = self.own.len();
         let (mut needed, mut giver) = (0, None);
-        for member in 0..members {
-            match self.least_moves_from(member) {
+        for (member, least_moves) in self.least_moves.iter().enumerate() {
+            match *least_moves {
                 Some(0) => {}
                 Some(moves) if needed + moves <= moves_left => (needed, giver) = (needed + moves, Some(member)),
                 _ => return,
@@ -113,8 +132,11 @@ impl Search<'_, '_> {
                 if self.steps_left > 0 && self.packing.may_take(receiver, partition, None) {
                     self.steps_left -= 1;
                     self.packing.put(partition, receiver);
+                    self.bound(giver);
+                    self.bound(receiver as usize);
                     self.branch(moves_left - 1);
                     self.packing.put(partition, giver as u32);
+                    self.bound(receiver as usize);
                 }
             }
             // The remaining branches keep this partition at home.
@@ -125,6 +147,7 @@ impl Search<'_, '_> {
         for partition in movable {
             self.is_decided[partition as usize] = false;
         }
+        self.bound(giver);
     }
 
     /// Keeps the present packing unless it takes a member's last partition, and asks more of the next one.
@@ -133,6 +156,7 @@ impl Search<'_, '_> {
         if packing.held.iter().zip(&packing.is_working).all(|(held, is_working)| !held.is_empty() || !is_working) {
             self.found = Some(packing.owners.clone());
             self.requirements.drain_seconds = QUICKER * packing.drain_time_at(self.requirements.capacities);
+            self.bound_all();
         }
     }
 }
