@@ -8,7 +8,6 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind};
 use crate::diagnosis::tuning::EVENT_DEBOUNCE_TIME;
 use crate::diagnosis::verdict::{Judgement, Reason};
-use crate::diagnosis::view::metadata::news::TOPIC_DELETED_TEXT;
 use crate::diagnosis::view::{GroupView, MetadataLine};
 use crate::model::{At, Evidence, GroupState, Name, TopicSet, Wall};
 
@@ -70,7 +69,10 @@ impl EventReporter {
         }
         for topic in self.newly_unsubscribed_topics(group, subscribed) {
             if self.was_topic_deleted(group, &topic) {
-                line(now, GroupEventKind::Metadata { subject: topic.clone(), text: TOPIC_DELETED_TEXT.to_owned() });
+                line(
+                    now,
+                    GroupEventKind::Metadata { subject: topic.clone(), text: "deleted".to_owned(), is_deletion: true },
+                );
             }
             line(now, GroupEventKind::TopicLeft { topic });
         }
@@ -187,7 +189,8 @@ pub(crate) fn metadata_events(feed: &[Arc<MetadataLine>], last_reported: u64) ->
         let wall = line.change.wall;
         groups.filter_map(move |(group, ..)| {
             let (subject, text) = (line.change.what.subject(), line.change.what.to_string());
-            let what = GroupEventKind::Metadata { subject, text };
+            let what =
+                GroupEventKind::Metadata { subject, text, is_deletion: line.change.what.deleted_topic().is_some() };
             Some(GroupEvent { group: group.clone(), wall: wall?, log: None, what })
         })
     })

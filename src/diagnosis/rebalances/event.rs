@@ -71,6 +71,8 @@ pub enum GroupEventKind {
     Metadata {
         subject: Name,
         text: String,
+        /// The subject is a topic that was deleted. It may have been created again.
+        is_deletion: bool,
     },
     /// A fault that affects several groups at once began or ended. This belongs to no group.
     SharedCause {
@@ -154,7 +156,7 @@ impl fmt::Display for GroupEventKind {
             Self::SharedCause { text, has_ended: true, .. } => write!(f, "over: {text}"),
             Self::SharedCause { text, .. } => f.write_str(text),
             Self::Unwatched => f.write_str("no longer watched"),
-            Self::Metadata { subject, text } => write!(f, "{subject}: {text}"),
+            Self::Metadata { subject, text, .. } => write!(f, "{subject}: {text}"),
             Self::TopicLeft { topic } => write!(f, "no member subscribes to {topic} any more"),
             Self::CommitsBack { partitions, records, topic, partition, from, to } => {
                 write!(f, "commit of {topic}-{partition} moved back from {from} to {to}")?;

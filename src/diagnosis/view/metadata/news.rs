@@ -5,8 +5,18 @@ use crate::diagnosis::view::{GroupView, Noticed};
 use crate::metadata::changes::{Change, TopicChange};
 use crate::model::{Name, Wall};
 
-/// The text that marks a metadata event as a topic deletion. The public event type has no field for the kind of change.
-pub(crate) const TOPIC_DELETED_TEXT: &str = "deleted";
+impl Noticed {
+    /// The topic that this change has deleted. It may have been created again.
+    pub(crate) fn deleted_topic(&self) -> Option<&Name> {
+        match self {
+            Self::Metadata(Change::Topic {
+                topic,
+                change: TopicChange::Deleted { .. } | TopicChange::Recreated { .. },
+            }) => Some(topic),
+            _ => None,
+        }
+    }
+}
 
 impl GroupView {
     /// The group's rebalances that a metadata change caused, each with that cause, newest first. This is a fallback,
@@ -24,20 +34,13 @@ impl GroupView {
 
     /// Whether lagtop saw the deletion of this topic of the group in the cluster's metadata.
     pub(crate) fn saw_deletion_of(&self, topic: &Name) -> bool {
-        self.metadata.changes.iter().any(|outcome| match &outcome.change.what {
-            Noticed::Metadata(Change::Topic { topic: deleted, change: TopicChange::Deleted { .. } }) => {
-                deleted == topic
-            }
-            _ => false,
-        })
+        self.metadata.changes.iter().any(|outcome| outcome.change.what.deleted_topic() == Some(topic))
     }
 
     /// The topic deletions that lagtop inferred from lost commits and did not see in the metadata, each with its time.
     pub(crate) fn inferred_topic_deletions(&self) -> impl Iterator<Item = (Wall, &Name)> {
         self.rebalances.side.iter().filter_map(move |event| match &event.what {
-            GroupEventKind::Metadata { subject, text }
-                if text == TOPIC_DELETED_TEXT && !self.saw_deletion_of(subject) =>
-            {
+            GroupEventKind::Metadata { subject, is_deletion: true, .. } if !self.saw_deletion_of(subject) => {
                 Some((event.wall, subject))
             }
             _ => None,
