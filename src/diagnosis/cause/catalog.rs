@@ -175,7 +175,8 @@ pub(crate) const BLOCKED_REBALANCE: Remedy = Remedy {
     addressed_rules: SLOWNESS_AND_REBALANCE_RULES,
     #[cfg(test)]
     docs: "A classic group has been rebalancing for over 30 s, because a member has not polled. At first, lagtop \
-           advises you to wait for that member's batch. If the rebalance goes on, look for a consumer that hangs. \
+           advises you to wait for that member's batch. If the rebalance goes on, a member hangs, is in a longer \
+           batch, or is gone. Thread dumps tell which. With static members, first look for ids that no process has. \
            Figures: `lasting_ms`.",
 };
 
@@ -557,8 +558,8 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group is in trouble, and nothing points to one cause. The advice says what lagtop saw, and what to \
-           check next. Figures: `cause`, `member`.",
+    docs: "The group is in trouble, and nothing points to one cause. The advice says what lagtop saw, such as a \
+           topic that was created again, and what to check next. Figures: `cause`, `member`.",
 };
 
 /// [`SILENT_MEMBERS`] before any commit is overdue, while the verdict rests on the age of the records.

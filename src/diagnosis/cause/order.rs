@@ -140,17 +140,21 @@ const REBALANCE_TUNING_REMEDIES: &[RemedyWithDetector] = &[
     (&catalog::EAGER_PROTOCOL, assignment::eager_protocol),
 ];
 
-/// Remedies that are worth following whether or not the group is in trouble.
-const HOUSEKEEPING_REMEDIES: &[RemedyWithDetector] = &[
+/// Faults that are listed even beside another cause.
+const OTHER_FAULTS: &[RemedyWithDetector] = &[
     (&catalog::NO_INPUT, producers::no_input),
     (&catalog::COMMIT_PAST_LOG_END, offsets::commit_past_log_end),
     (&catalog::OPEN_TRANSACTION, partitions::open_transaction),
     (&catalog::SHARED_GROUP_ID, members::shared_group_id),
-    (&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members),
-    (&catalog::SURPLUS_MEMBERS, members::surplus_members),
     (&catalog::COMMITS_NOTHING, offsets::commits_nothing),
     (&catalog::FIRST_COMMIT, offsets::partitions_without_commit),
     (&catalog::NOT_SUBSCRIBED, offsets::abandoned_topic),
+];
+
+/// Remedies for idle members. They wait until the group catches up, because stopping members may undo its cure.
+const HOUSEKEEPING_REMEDIES: &[RemedyWithDetector] = &[
+    (&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members),
+    (&catalog::SURPLUS_MEMBERS, members::surplus_members),
 ];
 
 impl Case<'_> {
@@ -165,11 +169,13 @@ impl Case<'_> {
         let nears_loss = self.finding_and_worst_partition(&rules::NEAR_LOSS).is_some();
         let own = own.filter(|cause| !(nears_loss && cause.is_from_remedy(&catalog::BACKLOG_DRAINING)));
         let is_cleanly_deployed = self.has_only_rebalanced_in_one_rollout();
+        let must_housekeeping_wait = has_cause && observed::is_still_in_trouble(self);
         let mut given: Vec<Advice> =
             shared.into_iter().chain(self.applicable_advice(DATA_LOSS_REMEDIES)).chain(own).collect();
         for mut advice in self
             .applicable_advice(if has_cause { &[] } else { REBALANCE_TUNING_REMEDIES })
-            .chain(self.applicable_advice(HOUSEKEEPING_REMEDIES))
+            .chain(self.applicable_advice(OTHER_FAULTS))
+            .chain(self.applicable_advice(if must_housekeeping_wait { &[] } else { HOUSEKEEPING_REMEDIES }))
         {
             advice.found.is_secondary |= has_cause;
             advice.found.is_tuning_tip =

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::production::is_critical;
 use super::remedies;
-use super::replay::{END, advises, at, is, path, throughout};
+use super::replay::{END, advises, at, is, moments, path, throughout};
 use crate::support::{lagtop, run};
 
 pub(super) fn begins_with(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
@@ -198,4 +198,47 @@ fn a_name_in_the_configuration_runs_nothing_in_a_shell() {
         let parsed: toml::Table = lines.parse().expect("TOML");
         assert_eq!(parsed["thresholds"]["group"][0]["match"].as_str(), Some(id));
     }
+}
+
+fn first_says(words: &'static str) -> impl Fn(&GroupView) -> bool {
+    move |group| group.advice().first().is_some_and(|advice| advice.text().contains(words))
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn members_that_keep_leaving_come_before_a_record_or_a_slow_call() {
+    // Each worker opens a consumer for ten records, and always reads the first of its two partitions.
+    throughout("consumer-per-batch/task-pull", "18:23:20", "18:29:00", begins_with("crash_loop"));
+    throughout("opened-consumer-per-batch-one-partition/meter-read", "18:27:20", "18:30:00", |group| {
+        !first_says("slow calls")(group)
+    });
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn a_long_rebalance_of_static_members_may_wait_for_ids_that_are_gone() {
+    throughout("static-ghosts/event-ingest", "18:25:00", "18:33:20", first_says("group.instance.id"));
+    throughout("static-ghosts/event-ingest", "18:29:20", "18:33:20", |group| !first_says("up to")(group));
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn a_topic_that_was_created_again_is_named() {
+    throughout("topic-recreated/price-cache", "18:26:00", "18:30:00", first_says("created again"));
+    at("topic-recreated-java/audit-copy", "18:24:40", first_says("created again"));
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn two_slow_members_are_named_although_the_input_rose() {
+    // In single polls, one of the other members seems to be behind, too.
+    let polls = moments("two-slow-members/geo-tag", "18:26:20", "18:29:00");
+    let named = polls.iter().filter(|(_, group)| begins_with("slow_member")(group)).count();
+    assert!(10 * named >= 9 * polls.len() && named > 0, "{named} of {}", polls.len());
+}
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn no_step_stops_members_while_another_adds_partitions_for_them() {
+    throughout("idle-beside-overload/mail-out", "18:26:40", "18:29:00", |group| remedies(group) == ["more_members"]);
 }

@@ -291,7 +291,7 @@ impl MemberSpeeds {
             .iter()
             .find(|owner| owner.member_index == slow.member_index)
             .map_or(0.0, |owner| owner.produce_rate);
-        is_alone && slow.peers_keep_up && input <= RATE_RISE_FACTOR * slow.median_peer_consume_rate
+        slow.peers_keep_up && input <= RATE_RISE_FACTOR * slow.median_peer_consume_rate
     }
 }
 

@@ -30,9 +30,8 @@ pub(in crate::diagnosis::cause) fn wait_after_outage(case: &Case<'_>) -> Option<
     Some(found.with_figure("outage_ms", outage.lasted()).with_triggering_event(seen))
 }
 
-/// Whether the group is in trouble and not catching up. A group that is catching up has recovered from the broker
-/// trouble.
-fn is_still_in_trouble(case: &Case<'_>) -> bool {
+/// Whether the group is in trouble and not catching up.
+pub(in crate::diagnosis::cause) fn is_still_in_trouble(case: &Case<'_>) -> bool {
     let judgement = &case.judgement;
     judgement.severity == Severity::Critical
         || (judgement.severity == Severity::Warn && judgement.verdict != Verdict::CatchingUp)
@@ -64,7 +63,7 @@ pub(in crate::diagnosis::cause) fn broker_trouble(case: &Case<'_>) -> Option<Fou
 }
 
 /// The coordinator waits for every member to join again, and a member does that only when it polls. No API shows which
-/// one is missing.
+/// one is missing, or why, so the advice lists the explanations.
 pub(in crate::diagnosis::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<Found> {
     let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Rebalancing { .. }));
     let what @ TimelineEventKind::Rebalancing { lasting, .. } = &seen?.kind else { return None };
@@ -78,9 +77,23 @@ pub(in crate::diagnosis::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<
         let found = Found::from_cause_and_action(capital(&what.to_string()), action);
         return Some(found.with_figure("lasting_ms", *lasting).with_triggering_event(seen));
     }
-    let limit = case.rebalance_timeout().map_or_else(|| "its poll interval".to_owned(), duration);
-    let action = format!("Find the member that is gone or does not poll: the others wait for it up to {limit}");
-    let found = Found::from_cause_and_action(capital(&what.to_string()), action)
-        .with_appended_sentence("Thread dumps show it: the others wait inside poll. Restarting them does not help.");
+    // A static member keeps its place until its session ends, even if its process is gone for good.
+    let (action, explanations) = if case.members.iter().any(|member| member.instance_id.is_some()) {
+        (
+            "Compare the static members' group.instance.id with the running processes",
+            "It waits for an id that no process has any more, or for a member that hangs or is in a long batch.",
+        )
+    } else {
+        (
+            "Take thread dumps of the members, and look for one that is not inside poll",
+            "Such a member hangs or is in a long batch. If there is none, one is gone.",
+        )
+    };
+    let mut found = Found::from_cause_and_action(capital(&what.to_string()), action)
+        .with_appended_sentence(explanations)
+        .with_appended_sentence("Restarting the others does not help.");
+    if let Some(limit) = case.rebalance_timeout().filter(|limit| limit > lasting) {
+        found = found.with_appended_sentence(&format!("Each round waits for up to {}.", duration(limit)));
+    }
     Some(found.with_figure("lasting_ms", *lasting).with_triggering_event(seen))
 }

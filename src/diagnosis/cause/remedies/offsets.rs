@@ -13,7 +13,7 @@ use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::rebalances::{Change, DepartureCause, RhythmKind};
 use crate::diagnosis::tuning::{MIN_CRASH_LOOP_OWNERS, PATIENCE};
 use crate::diagnosis::verdict::rules;
 use crate::model::Name;
@@ -45,9 +45,22 @@ pub(in crate::diagnosis::cause) fn stuck_record_despite_disturbance(case: &Case<
     let was_proven = pending_disturbance(case).zip(still_stuck_partition(case)).is_some_and(|((ago, by), row)| {
         by != Disturbance::SharedCause && row.signs.stalled_for > ago + row.signs.patience
     });
-    let is_proven = was_proven || case.finding_and_worst_partition(&rules::CRASH_LOOP).is_some();
+    let is_proven = match case.finding_and_worst_partition(&rules::CRASH_LOOP) {
+        Some((finding, _)) => !are_left_unread_by_short_lived_members(case, finding.count),
+        None => was_proven,
+    };
     // The partitions of one failing client stand still whatever kills it, so they prove nothing against a record.
     if is_proven && !case.does_one_client_keep_failing() { stuck_record(case) } else { None }
+}
+
+/// Members that keep leaving cleanly may never get to some of their partitions. A record stops only those of one member.
+fn are_left_unread_by_short_lived_members(case: &Case<'_>, stalled_partitions: usize) -> bool {
+    let Some(RhythmKind::Loop { cause: DepartureCause::Left, others, .. }) =
+        case.rebalances.rhythm().map(|rhythm| &rhythm.kind)
+    else {
+        return false;
+    };
+    stalled_partitions > case.partitions.len().div_ceil(case.members.len().max(others + 1))
 }
 
 /// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the

@@ -7,8 +7,8 @@ use crate::diagnosis::cause::case::speeds::{RateChange, is_overloaded};
 use crate::diagnosis::cause::catalog::{SILENT_MEMBERS, STUCK_RECORD};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::rebalances::{CauseKind, Rebalance};
-use crate::diagnosis::tuning::STOPPED_MEMBER_SILENCE_SHARE;
+use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, Rebalance};
+use crate::diagnosis::tuning::{PATIENCE, STOPPED_MEMBER_SILENCE_SHARE};
 use crate::model::GroupKind;
 use crate::model::figures::{count, duration, plural, rate};
 
@@ -33,7 +33,10 @@ pub(in crate::diagnosis::cause) fn where_to_look(case: &Case<'_>) -> Option<Foun
     if let Some(awaited) = case.awaited_commit() {
         return Some(Found::new(format!("{awaited}.")).with_names_to_shorten([&awaited.member]));
     }
-    let action = generic_first_step(judgement.verdict)?;
+    let action = generic_first_step(if is_rebalancing(case) { Verdict::Rebalancing } else { judgement.verdict })?;
+    if let Some(found) = recreated_topic(case) {
+        return Some(found);
+    }
     let action = specific_first_step(case).unwrap_or_else(|| action.to_owned());
     let rates = case.rates.consumed.zip(case.rates.written);
     let seen =
@@ -43,6 +46,26 @@ pub(in crate::diagnosis::cause) fn where_to_look(case: &Case<'_>) -> Option<Foun
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.with_quota_hint(found) };
     let status = case.program.where_to_check_status(&case.id);
     Some(status.into_iter().fold(found, |found, status| found.with_appended_sentence(&format!("Begin with {status}."))))
+}
+
+/// A storm of rebalances was seen, and slow calls would only be a guess.
+fn is_rebalancing(case: &Case<'_>) -> bool {
+    let verdict = case.judgement.verdict;
+    verdict == Verdict::Rebalancing || (verdict == Verdict::Lagging && case.rebalances.frequency.storm.is_some())
+}
+
+/// A topic that the group still reads was deleted as its trouble began. Some clients go on from the new log's start, and
+/// librdkafka commits nothing until it has passed its old offsets.
+fn recreated_topic(case: &Case<'_>) -> Option<Found> {
+    let since_onset = case.context.monotonic_now.since(case.incident()?.began) + PATIENCE;
+    let mut recent = case.rebalances.side.iter().take_while(|event| case.now.since(event.wall) <= since_onset);
+    let (topic, deleted_at) = recent.find_map(|event| {
+        let GroupEventKind::Metadata { subject, is_deletion: true, .. } = &event.what else { return None };
+        case.partitions.iter().any(|row| row.topic == *subject && row.end.is_some()).then_some((subject, event.wall))
+    })?;
+    let why = format!("{topic} was deleted {} ago, and created again", duration(case.now.since(deleted_at)));
+    let action = "Check the members' logs for where they went on: their old offsets do not hold in the new topic";
+    Some(Found::from_cause_and_action(why, action).with_names_to_shorten([topic]))
 }
 
 /// A more specific first step than the generic one, if the group's kind or its rebalances suggest one.
@@ -69,7 +92,7 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
     if case.judgement.verdict == Verdict::Lagging && is_only_behind && case.has_burst_ended() {
         return Some("Watch whether the next commits gain on the backlog: the burst is over".to_owned());
     }
-    if case.judgement.verdict != Verdict::Rebalancing {
+    if !is_rebalancing(case) {
         return None;
     }
     if let Some(step) = step_for_short_lived_members(case, case.now) {
