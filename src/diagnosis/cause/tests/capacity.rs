@@ -179,11 +179,12 @@ fn trouble_that_is_carried_is_not_answered_by_a_remark() {
     let idle = Some(crate::diagnosis::rebalances::IdleReason::MoreMembersThanPartitions { members: 3, partitions: 2 });
     scene.members.push(Member { idle, ..Member::default() });
     let (severity, lasting, time) = (Severity::Warn, seconds(200), TimeLag::Unknown);
-    for (verdict, first) in [(Verdict::Lagging, "more_members"), (Verdict::Stopped, "where_to_look")] {
+    let cases = [(Verdict::Lagging, &["more_members"][..]), (Verdict::Stopped, &["where_to_look", "surplus_members"])];
+    for (verdict, remedies) in cases {
         scene.judgement.reasons.clear();
         scene.finds(verdict, severity, Unresolved { verdict, severity, lasting, time }, 0);
         scene.finds(verdict, severity, Remark::Idle { members: 1, of: 3 }, 0);
-        assert_eq!(scene.remedies(), [first, "surplus_members"]);
+        assert_eq!(scene.remedies(), remedies);
     }
 }
 
@@ -354,7 +355,7 @@ fn idle_members_are_the_cause_only_of_an_overload_that_has_settled() {
     assert_eq!(scene.remedies(), ["small_topics"]);
     let rebalance = Rebalance { began: Wall(NOW - 12_000), ended: Wall(NOW - 10_000), ..Rebalance::default() };
     scene.rebalances.list = Arc::new(vec![Arc::new(rebalance)]);
-    assert_eq!(scene.remedies(), ["await_effect", "small_topics"]);
+    assert_eq!(scene.remedies(), ["await_effect"]);
     (scene.rebalances, scene.drain) =
         (RebalanceSummary::default(), Drain::None(crate::diagnosis::evidence::NoDrain::Uncertain));
     scene.members.iter_mut().for_each(|member| member.capacity = Some(100.0));

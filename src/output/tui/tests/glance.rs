@@ -106,9 +106,13 @@ fn members_and_options_come_first_at_80_by_24() {
 fn the_details_have_the_rest_of_the_advice_from_every_pane() {
     for keys in ["d", "\nd", "\n\td"] {
         let mut bench = Bench::new((120, 90));
-        assert!(bench.text().contains("(d has the steps)") && !bench.text().contains("surplus"), "{}", bench.text());
+        assert!(
+            bench.text().contains("(d has the steps)") && !bench.text().contains("lagtop.plan"),
+            "{}",
+            bench.text()
+        );
         bench.go(keys);
-        assert!(bench.text().contains("members are surplus"), "{}", bench.text());
+        assert!(bench.text().contains("lagtop.plan.1.member=pay-7f3"), "{}", bench.text());
     }
 }
 
