@@ -27,6 +27,8 @@ const MAX_CONNECTIONS: usize = 8;
 const SEARCH_MEMORY: Duration = Duration::from_secs(60);
 /// A connection that lasted this long resets the backoff.
 const STABLE_AFTER: Duration = Duration::from_secs(2);
+/// The other address may waste one attempt while the connections that give way still close.
+const BACKOFFS_TO_GIVE_WAY: u32 = 3;
 /// By this time, all clients have noticed that a broker which refuses connections is going down.
 const OUTAGE_SHOWS_WITHIN: Duration = Duration::from_secs(1);
 
@@ -290,6 +292,16 @@ impl Broker {
     /// Closes all connections once their calls have ended.
     pub(super) fn close(&self) {
         lock(&self.state).open.clear();
+    }
+
+    /// Closes the connections for the sake of another address, whose refusal is `error`. None opens again until that one
+    /// has had its next attempt, or the two would keep taking the last place from each other.
+    pub(super) fn give_way(&self, error: &CallError) {
+        let mut state = lock(&self.state);
+        if !state.open.is_empty() {
+            state.open.clear();
+            state.backoff = Some((Instant::now() + BACKOFFS_TO_GIVE_WAY * self.context.backoff.max, error.clone()));
+        }
     }
 
     /// Whether the broker refuses further connections while an older one works.

@@ -61,18 +61,24 @@ impl Pool {
         let address = address.ok_or_else(|| CallError::local(code::TRANSPORT, format!("broker {broker} is down")))?;
         let broker = self.broker_at(&address);
         let connection = broker.connection(purpose).await;
-        if connection.is_err() && broker.has_hung_up() {
-            self.close_bootstrap_connections();
+        if let Err(error) = &connection
+            && broker.has_hung_up()
+        {
+            self.bootstrap_only().iter().for_each(|bootstrap| bootstrap.give_way(error));
         }
         connection
     }
 
-    /// Closes the connections to addresses that no broker advertises. A bootstrap server is one of the brokers by another
-    /// name, so they count towards that one's limit.
-    fn close_bootstrap_connections(&self) {
+    /// The addresses that no broker advertises. A bootstrap server is one of the brokers by another name, so its connections
+    /// count towards that one's limit.
+    fn bootstrap_only(&self) -> Vec<Arc<Broker>> {
         let advertised: Vec<Address> = lock(&self.context.directory).brokers.values().cloned().collect();
         let brokers = lock(&self.brokers);
-        brokers.iter().filter(|(address, _)| !advertised.contains(address)).for_each(|(_, broker)| broker.close());
+        brokers
+            .iter()
+            .filter(|(address, _)| !advertised.contains(address))
+            .map(|(_, broker)| Arc::clone(broker))
+            .collect()
     }
 
     /// A measurement of each broker that has one.
@@ -146,7 +152,7 @@ impl Pool {
         lock(&self.brokers)
             .retain(|address, _| advertised.contains(address) || self.context.bootstrap.contains(address));
         if advertised.iter().any(|address| self.broker_at(address).is_connected()) {
-            self.close_bootstrap_connections();
+            self.bootstrap_only().iter().for_each(|bootstrap| bootstrap.close());
         }
         Ok(metadata)
     }
