@@ -241,9 +241,14 @@ impl Reader {
     /// Waits for the next answer of a broker, and takes all that it brought.
     fn read(&mut self) -> Result<(), Closed> {
         let (consumer, began) = (Arc::clone(&self.consumer), Instant::now());
-        let may_wait = || began.elapsed() < IDLE_FLUSH_INTERVAL && !self.stop.load(Ordering::Acquire);
-        let mut polls = std::iter::from_fn(|| may_wait().then(|| consumer.poll(Duration::from_millis(200))));
-        let Some(first) = polls.find_map(|polled| polled) else { return Ok(()) };
+        let first = loop {
+            if let Some(first) = consumer.poll(Duration::from_millis(200)) {
+                break first;
+            }
+            if began.elapsed() >= IDLE_FLUSH_INTERVAL || self.stop.load(Ordering::Acquire) {
+                return Ok(());
+            }
+        };
         self.take(first)?;
         let mut may_wait = self.unread.is_empty();
         for _ in 1..BATCH {
