@@ -169,7 +169,7 @@ impl Case<'_> {
         let nears_loss = self.finding_and_worst_partition(&rules::NEAR_LOSS).is_some();
         let own = own.filter(|cause| !(nears_loss && cause.is_from_remedy(&catalog::BACKLOG_DRAINING)));
         let is_cleanly_deployed = self.has_only_rebalanced_in_one_rollout();
-        let must_housekeeping_wait = has_cause && observed::is_still_in_trouble(self);
+        let must_housekeeping_wait = has_cause && self.is_still_in_trouble();
         let mut given: Vec<Advice> =
             shared.into_iter().chain(self.applicable_advice(DATA_LOSS_REMEDIES)).chain(own).collect();
         for mut advice in self

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::diagnosis::evidence::{Rewound, Skip};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind};
+use crate::diagnosis::rebalances::{GroupEvent, GroupEventKind, TopicDeletion};
 use crate::diagnosis::tuning::EVENT_DEBOUNCE_TIME;
 use crate::diagnosis::verdict::{Judgement, Reason};
 use crate::diagnosis::view::{GroupView, MetadataLine};
@@ -71,7 +71,11 @@ impl EventReporter {
             if self.was_topic_deleted(group, &topic) {
                 line(
                     now,
-                    GroupEventKind::Metadata { subject: topic.clone(), text: "deleted".to_owned(), is_deletion: true },
+                    GroupEventKind::Metadata {
+                        subject: topic.clone(),
+                        text: "deleted".to_owned(),
+                        deletion: Some(TopicDeletion::Inferred),
+                    },
                 );
             }
             line(now, GroupEventKind::TopicLeft { topic });
@@ -189,8 +193,11 @@ pub(crate) fn metadata_events(feed: &[Arc<MetadataLine>], last_reported: u64) ->
         let wall = line.change.wall;
         groups.filter_map(move |(group, ..)| {
             let (subject, text) = (line.change.what.subject(), line.change.what.to_string());
-            let what =
-                GroupEventKind::Metadata { subject, text, is_deletion: line.change.what.deleted_topic().is_some() };
+            let what = GroupEventKind::Metadata {
+                subject,
+                text,
+                deletion: line.change.what.deleted_topic().map(|_| TopicDeletion::Seen),
+            };
             Some(GroupEvent { group: group.clone(), wall: wall?, log: None, what })
         })
     })

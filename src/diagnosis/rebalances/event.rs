@@ -71,8 +71,8 @@ pub enum GroupEventKind {
     Metadata {
         subject: Name,
         text: String,
-        /// The subject is a topic that was deleted. It may have been created again.
-        is_deletion: bool,
+        /// Set if the subject is a topic that was deleted. It may have been created again.
+        deletion: Option<TopicDeletion>,
     },
     /// A fault that affects several groups at once began or ended. This belongs to no group.
     SharedCause {
@@ -92,6 +92,15 @@ pub enum GroupEventKind {
         from: Name,
         to: Name,
     },
+}
+
+/// How lagtop knows that a topic was deleted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TopicDeletion {
+    /// The cluster's metadata showed it.
+    Seen,
+    /// The group lost its commits there, and no longer subscribes to it.
+    Inferred,
 }
 
 impl GroupEventKind {

@@ -52,7 +52,7 @@ pub(crate) use change::Change;
 pub(crate) use cost::{COMPARED, Compared, Cost, HourlyCost, Pace};
 pub(crate) use duration::typical_rebalance_duration;
 pub(crate) use event::GroupEvent;
-pub use event::GroupEventKind;
+pub use event::{GroupEventKind, TopicDeletion};
 pub(crate) use frequency::{Frequency, Storm};
 pub(crate) use history::History;
 pub(crate) use history::finished::MAX_REBALANCES;

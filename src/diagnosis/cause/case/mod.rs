@@ -26,7 +26,7 @@ use crate::diagnosis::evidence::logs::LogStartTrend;
 use crate::diagnosis::evidence::{Drain, PartitionView, Reset, StartPosition};
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::plan::{Options, PlanOption, SlowMember};
-use crate::diagnosis::rank::Verdict;
+use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::MemberIdentity;
 use crate::diagnosis::rebalances::{Change, RhythmKind};
 use crate::diagnosis::tuning::{COMPLETE, MAX_ASSUMED_COMMIT_INTERVAL, MAX_GAP_WITHIN_ROLLOUT};
@@ -313,6 +313,13 @@ impl<'a> Case<'a> {
         let is_namesake = |member: &&MemberView| member.client_id == who.client_id && member.host == who.host;
         // Its successor may be waiting for the session of a dead one to end.
         self.members.iter().filter(is_namesake).count() <= 2 && !self.members.iter().all(|member| is_namesake(&member))
+    }
+
+    /// Whether the group is in trouble and not catching up.
+    pub(super) fn is_still_in_trouble(&self) -> bool {
+        let judgement = &self.judgement;
+        judgement.severity == Severity::Critical
+            || (judgement.severity == Severity::Warn && judgement.verdict != Verdict::CatchingUp)
     }
 
     /// The last change during the open incident that added members.

@@ -91,7 +91,7 @@ fn what_producers_held_back_during_an_outage_is_no_burst() {
 fn only_an_event_at_that_time_is_named() {
     let history = watch(|second| (100, if second <= 600 { 120 } else { 0 }));
     let said = |at: i64| {
-        let what = GroupEventKind::Metadata { subject: "t".into(), text: "6 partitions".into(), is_deletion: false };
+        let what = GroupEventKind::Metadata { subject: "t".into(), text: "6 partitions".into(), deletion: None };
         let event = GroupEvent { group: "g".into(), wall: Wall(at * 1000), log: None, what };
         let summary = RebalanceSummary { side: Arc::new(vec![Arc::new(event)]), ..RebalanceSummary::default() };
         history

@@ -14,7 +14,7 @@ use crate::model::figures::{capital, duration};
 pub(in crate::diagnosis::cause) fn wait_after_outage(case: &Case<'_>) -> Option<Found> {
     let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Outage(_)));
     let outage = match seen.map(|event| &event.kind) {
-        Some(TimelineEventKind::Outage(outage)) if is_still_in_trouble(case) => outage,
+        Some(TimelineEventKind::Outage(outage)) if case.is_still_in_trouble() => outage,
         // The members rejoin before the group is late, so it may have no incident, and no timeline.
         _ if case.judgement.verdict == Verdict::Rebalancing => case.context.cluster_troubles.outages.last()?,
         _ => return None,
@@ -30,20 +30,13 @@ pub(in crate::diagnosis::cause) fn wait_after_outage(case: &Case<'_>) -> Option<
     Some(found.with_figure("outage_ms", outage.lasted()).with_triggering_event(seen))
 }
 
-/// Whether the group is in trouble and not catching up.
-pub(in crate::diagnosis::cause) fn is_still_in_trouble(case: &Case<'_>) -> bool {
-    let judgement = &case.judgement;
-    judgement.severity == Severity::Critical
-        || (judgement.severity == Severity::Warn && judgement.verdict != Verdict::CatchingUp)
-}
-
 /// The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its
 /// throughput fell while its coordinator or a leader of its partitions took seconds to answer lagtop. Or it stopped or
 /// rebalanced while the whole cluster was unreachable, less than 3 min ago, and its members have not committed since.
 pub(in crate::diagnosis::cause) fn broker_trouble(case: &Case<'_>) -> Option<Found> {
     let seen = case.latest_possible_cause_event(|what| matches!(what, TimelineEventKind::Broker { .. }));
     let what @ TimelineEventKind::Broker { trouble, .. } = &seen?.kind else { return None };
-    if !is_still_in_trouble(case) {
+    if !case.is_still_in_trouble() {
         return None;
     }
     let (why, broker) =

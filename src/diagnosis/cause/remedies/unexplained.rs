@@ -7,7 +7,7 @@ use crate::diagnosis::cause::case::speeds::{RateChange, is_overloaded};
 use crate::diagnosis::cause::catalog::{SILENT_MEMBERS, STUCK_RECORD};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, Rebalance};
+use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, Rebalance, TopicDeletion};
 use crate::diagnosis::tuning::{PATIENCE, STOPPED_MEMBER_SILENCE_SHARE};
 use crate::model::GroupKind;
 use crate::model::figures::{count, duration, plural, rate};
@@ -60,7 +60,9 @@ fn recreated_topic(case: &Case<'_>) -> Option<Found> {
     let since_onset = case.context.monotonic_now.since(case.incident()?.began) + PATIENCE;
     let mut recent = case.rebalances.side.iter().take_while(|event| case.now.since(event.wall) <= since_onset);
     let (topic, deleted_at) = recent.find_map(|event| {
-        let GroupEventKind::Metadata { subject, is_deletion: true, .. } = &event.what else { return None };
+        let GroupEventKind::Metadata { subject, deletion: Some(TopicDeletion::Seen), .. } = &event.what else {
+            return None;
+        };
         case.partitions.iter().any(|row| row.topic == *subject && row.end.is_some()).then_some((subject, event.wall))
     })?;
     let why = format!("{topic} was deleted {} ago, and created again", duration(case.now.since(deleted_at)));

@@ -1,6 +1,6 @@
 //! The recent metadata changes that affect a group, including those that only its rebalances or lost commits reveal.
 
-use crate::diagnosis::rebalances::{Cause, CauseKind, GroupEventKind, Rebalance};
+use crate::diagnosis::rebalances::{Cause, CauseKind, GroupEventKind, Rebalance, TopicDeletion};
 use crate::diagnosis::view::{GroupView, Noticed};
 use crate::metadata::changes::{Change, TopicChange};
 use crate::model::{Name, Wall};
@@ -40,7 +40,9 @@ impl GroupView {
     /// The topic deletions that lagtop inferred from lost commits and did not see in the metadata, each with its time.
     pub(crate) fn inferred_topic_deletions(&self) -> impl Iterator<Item = (Wall, &Name)> {
         self.rebalances.side.iter().filter_map(move |event| match &event.what {
-            GroupEventKind::Metadata { subject, is_deletion: true, .. } if !self.saw_deletion_of(subject) => {
+            GroupEventKind::Metadata { subject, deletion: Some(TopicDeletion::Inferred), .. }
+                if !self.saw_deletion_of(subject) =>
+            {
                 Some((event.wall, subject))
             }
             _ => None,

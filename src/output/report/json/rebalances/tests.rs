@@ -49,7 +49,7 @@ fn an_event_has_its_figures_beside_its_words() {
     assert_eq!((&told["topic"], &told["partition"]), (&Value::Null, &Value::Null));
     assert_eq!(figures_of(GroupEventKind::TopicLeft { topic: "t".into() })["topic"], "t");
     let told = figures_of(GroupEventKind::Metadata {
-        is_deletion: false,
+        deletion: None,
         subject: "broker 3".into(),
         text: "it is in rack b".to_owned(),
     });
