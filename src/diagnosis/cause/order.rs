@@ -116,6 +116,7 @@ const OVERLOAD_CAUSES: &[RemedyWithDetector] = &[
     (&catalog::SKEWED_LAG, assignment::skewed_lag),
     (&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
     (&catalog::SKEWED_LAG, capacity::more_members_against_skew),
+    (&catalog::AWAIT_EFFECT, checking::await_input_in_new_partitions),
     (&catalog::MORE_MEMBERS, capacity::more_members),
 ];
 

@@ -242,3 +242,10 @@ fn two_slow_members_are_named_although_the_input_rose() {
 fn no_step_stops_members_while_another_adds_partitions_for_them() {
     throughout("idle-beside-overload/mail-out", "18:26:40", "18:29:00", |group| remedies(group) == ["more_members"]);
 }
+
+#[test]
+#[ignore = "long: replays whole recordings"]
+fn more_partitions_are_not_advised_again_while_the_input_spreads() {
+    // The topic grew from two to four partitions at 18:30:06, which is enough.
+    throughout("partitions-just-added/mail-out", "18:30:20", "18:33:00", |group| !first_says("Add partitions")(group));
+}

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::stopped::advise_on_unassigned_new_partitions;
-use crate::diagnosis::cause::attempts::{Attempt, AttemptOutcome, Step, Timeout};
+use crate::diagnosis::cause::attempts::{AddedPartitions, AttemptOutcome, Step, Timeout};
 use crate::diagnosis::cause::phase::Check;
 use crate::diagnosis::cause::{Case, CauseProvenance, Disturbance, Found, SupportingFactKind};
 use crate::diagnosis::rank::Verdict;
@@ -44,15 +44,31 @@ pub(in crate::diagnosis::cause) fn await_end_of_storm(case: &Case<'_>) -> Option
     Some(found.with_supporting_fact_kind(SupportingFactKind::Rebalances))
 }
 
+/// The partitions that were last added to a group that is behind, while their effect is still open.
+fn pending_new_partitions<'a>(case: &'a Case<'_>) -> Option<&'a AddedPartitions> {
+    case.attempts().iter().rev().find_map(|attempt| match &attempt.step {
+        Step::Partitions(added) if attempt.outcome == AttemptOutcome::Pending && case.is_behind() => Some(added),
+        _ => None,
+    })
+}
+
 /// New partitions take input away from the old ones, and nobody reads them yet. So no rate means anything for now.
 pub(in crate::diagnosis::cause) fn await_owners_of_new_partitions(case: &Case<'_>) -> Option<Found> {
-    let is_pending =
-        |attempt: &Attempt| matches!(attempt.step, Step::Partitions(_)) && attempt.outcome == AttemptOutcome::Pending;
-    if case.is_behind() && case.attempts().iter().any(is_pending) {
-        advise_on_unassigned_new_partitions(case)
-    } else {
-        None
+    pending_new_partitions(case)?;
+    advise_on_unassigned_new_partitions(case)
+}
+
+/// The old partitions seem overloaded until every producer uses the new ones. If no member can be added, that would
+/// lead to yet more partitions, which cannot be undone.
+pub(in crate::diagnosis::cause) fn await_input_in_new_partitions(case: &Case<'_>) -> Option<Found> {
+    let added = pending_new_partitions(case)?;
+    if case.members.len() < case.max_useful_members()? {
+        return None;
     }
+    let ago = case.now.since(added.at);
+    let why = format!("{} grew to {} partitions {} ago", added.topic, added.count, duration(ago));
+    let found = advice_to_wait_after(case, why, ago, "Wait until the input has spread over them");
+    Some(found.with_names_to_shorten([&added.topic]))
 }
 
 fn advice_after_change(case: &Case<'_>, change: &Change) -> Found {
