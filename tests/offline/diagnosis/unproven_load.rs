@@ -195,11 +195,10 @@ fn a_group_that_is_still_ok_at_the_start_may_have_slowed_before_it() {
 }
 
 #[test]
-fn a_group_that_has_not_kept_up_for_an_hour_gets_the_cure() {
-    let mut simulation = group(SPEED, INPUT);
-    simulation.run(4000);
-    let polls = simulation.watch(60);
-    assert!(is_first_step(polls.last().expect("a poll"), "more_members"));
+fn a_slowdown_that_is_older_than_the_known_past_gets_the_check() {
+    let polls = after_slowdown(7200).watch(60);
+    assert_no_cure_for_load(&polls);
+    assert!(is_told_to_check_first(polls.last().expect("a poll")));
 }
 
 #[test]

@@ -4,8 +4,6 @@
 //! database slowed them down from 500. More members or new keys cure only the first. So those steps need evidence that
 //! the load is at fault, and a lack of evidence for a slowdown is none.
 
-use std::time::Duration;
-
 use super::late_start::EARLIER_OWNERS_HINT;
 use crate::diagnosis::cause::case::speeds::{OwnerRates, RateChange};
 use crate::diagnosis::cause::catalog::{SHARED_BOTTLENECK, SKEWED_LAG, WHERE_TO_LOOK};
@@ -17,8 +15,6 @@ use crate::diagnosis::tuning::{COMPLETE, PATIENCE, RATE_RISE_FACTOR};
 use crate::model::Name;
 use crate::model::figures::rate;
 
-/// A shorter past may lie wholly within the incident, and then says nothing about the group's usual state.
-const MIN_LONG_PAST: Duration = Duration::from_mins(30);
 /// A commit leaves out the batch in progress. In a past of fewer batches, that would hide a fall.
 const MIN_BATCHES_IN_PAST: u32 = 20;
 
@@ -47,9 +43,14 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advi
         Doubt::Fall(RateChange { before, now }) => {
             format!("Late members read {}, and their partitions were probably once read at {}", rate(now), rate(before))
         }
-        Doubt::NoRise | Doubt::UnknownPast => {
-            "lagtop saw no rise in input, and does not know the members' usual speed".to_owned()
-        }
+        Doubt::NoRise | Doubt::UnknownPast => match case.rates.consumed.zip(case.rates.written) {
+            Some((read, input)) => format!(
+                "It reads {} of {}, and no known rise in input explains that",
+                rate(read.per_second),
+                rate(input.per_second)
+            ),
+            None => "No known rise in input explains the lag".to_owned(),
+        },
     };
     let mut check = Found::from_cause_and_action(why, "Check the database, deployments and lost members");
     if matches!(doubt, Doubt::Fall(_)) {
@@ -126,8 +127,6 @@ fn doubt_about_load(case: &Case<'_>) -> Option<Doubt> {
     let is_load_at_fault = has_input_risen
         // Other members have room for the load, whether or not the group was faster once.
         || case.is_unevenly_assigned()
-        // lagtop's own polls are a past like any other.
-        || incident_age >= MIN_LONG_PAST
         || losing.iter().any(|owner| has_never_kept_up(case, owner));
     if was_seen_keeping_up(case) || is_load_at_fault {
         return None;
@@ -139,7 +138,8 @@ fn past_of(case: &Case<'_>, owner: &OwnerRates) -> Option<MemberPast> {
     case.input_past()?.of_member(&case.members[owner.member_index].id)
 }
 
-/// Whether the member's partitions have received too much for as long as matters, and were never read faster.
+/// Whether the member's partitions have received too much since their first record, and were never read faster. A
+/// shorter past proves nothing, because a slowdown may be older.
 fn has_never_kept_up(case: &Case<'_>, owner: &OwnerRates) -> bool {
     let Some(speed) = owner.consume_rate_under_backlog else { return false };
     let Some(past) = past_of(case, owner) else { return has_only_just_begun(case, owner.member_index, speed) };
@@ -148,7 +148,7 @@ fn has_never_kept_up(case: &Case<'_>, owner: &OwnerRates) -> bool {
     // A speed from a few commits is too rough to prove a fall, and just as little does it rule one out.
     let least_speed = case.speed_measurement(owner.member_index).range.map_or(speed, |range| range.min);
     let was_never_faster = past.proven_throughput <= RATE_RISE_FACTOR * least_speed;
-    past.mean_input > speed && was_never_faster && (is_whole_life || past.known_for >= MIN_LONG_PAST)
+    past.mean_input > speed && was_never_faster && is_whole_life
 }
 
 /// Whether the member has read nearly everything up to its commits while lagtop watched. A topic that new has no past.
