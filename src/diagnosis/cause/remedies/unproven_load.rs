@@ -39,23 +39,19 @@ impl Doubt {
 /// Returns `cure` if the load is shown to be at fault, and else a check that names `cure` as the step after it.
 pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, cure: Advice) -> Advice {
     let Some(doubt) = doubt_about_load(case) else { return with_note_on_unseen_speed(case, cure) };
-    let why = match doubt {
-        Doubt::Fall(RateChange { before, now }) => {
-            format!("Late members read {}, and their partitions were probably once read at {}", rate(now), rate(before))
-        }
-        Doubt::NoRise | Doubt::UnknownPast => match case.rates.consumed.zip(case.rates.written) {
-            Some((read, input)) => format!(
-                "It reads {} of {}, and no known rise in input explains that",
-                rate(read.per_second),
-                rate(input.per_second)
-            ),
-            None => "No known rise in input explains the lag".to_owned(),
-        },
+    let step = "Check the database, deployments and lost members";
+    let check = if let Doubt::Fall(RateChange { before, now }) = doubt {
+        let why = format!(
+            "Late members read {}, and their partitions were probably once read at {}",
+            rate(now),
+            rate(before)
+        );
+        Found::from_cause_and_action(why, step).with_appended_sentence(EARLIER_OWNERS_HINT)
+    } else {
+        // Without a sentence of its own, the summary gives the measured rates.
+        let unknown = "lagtop saw no rise in input, and does not know the members' usual speed".to_owned();
+        Found { cause_summary: None, ..Found::from_cause_and_action(unknown, step) }
     };
-    let mut check = Found::from_cause_and_action(why, "Check the database, deployments and lost members");
-    if matches!(doubt, Doubt::Fall(_)) {
-        check = check.with_appended_sentence(EARLIER_OWNERS_HINT);
-    }
     let check = case
         .with_quota_hint(check)
         .with_appended_sentence(&format!("If the members are as fast as usual: {}", cure.text()))
