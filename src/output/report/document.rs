@@ -1,24 +1,29 @@
-//! A document that people read outside of a terminal: one page of HTML that needs nothing else, or Markdown for a
-//! ticket. All text is escaped here.
+//! A document for people: one page of HTML that needs nothing else, Markdown for a ticket, or plain text for a terminal.
+//! All text is escaped here.
 
 use std::fmt::Write;
+
+use comfy_table::{CellAlignment, presets};
 
 use crate::diagnosis::rank::Severity;
 use crate::model::name::safe;
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Document {
+    /// May be empty, except in HTML.
     pub title: String,
     pub parts: Vec<Part>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Part {
-    /// A heading of this level. The title is the only one of level 1.
+    /// A heading of this level. Only a document without a title has one of level 1.
     Heading(usize, String),
     /// A heading of level 2 that each [`Cell::Link`] with this number leads to.
     Section(usize, String),
     Text(String),
+    /// A paragraph whose lines plain text keeps apart.
+    Lines(Vec<String>),
     List(Vec<Item>),
     Table(Table),
     Figure(Figure),
@@ -91,7 +96,36 @@ impl From<String> for Cell {
     }
 }
 
+impl Part {
+    pub(crate) fn list(items: impl IntoIterator<Item = String>) -> Self {
+        Self::List(items.into_iter().map(Item::from).collect())
+    }
+
+    pub(crate) fn table<R: IntoIterator<Item = String>>(
+        head: impl IntoIterator<Item = Title>,
+        rows: impl IntoIterator<Item = R>,
+    ) -> Self {
+        let rows = rows.into_iter().map(|row| row.into_iter().map(Cell::from).collect()).collect();
+        Self::Table(Table { head: head.into_iter().collect(), rows })
+    }
+}
+
+impl Cell {
+    fn text(&self) -> &str {
+        let (Self::Text(text) | Self::Word(text, _) | Self::Link(text, _)) = self;
+        text
+    }
+}
+
 impl Title {
+    pub(crate) fn text(words: &str) -> Self {
+        Self::Text(words.to_owned())
+    }
+
+    pub(crate) fn figures(words: &str) -> Self {
+        Self::Figures(words.to_owned())
+    }
+
     fn words(&self) -> &str {
         let (Self::Text(words) | Self::Figures(words)) = self;
         words
@@ -133,11 +167,10 @@ pub(crate) fn words(parts: &[Part]) -> usize {
         let labels = figure.svg.split("<text").skip(1).filter_map(|label| label.split(['>', '<']).nth(1));
         labels.map(|label| count(label) - 1).sum::<usize>().max(count(&figure.words))
     };
-    let of_cell = |cell: &Cell| match cell {
-        Cell::Text(text) | Cell::Word(text, _) | Cell::Link(text, _) => count(text),
-    };
+    let of_cell = |cell: &Cell| count(cell.text());
     let of_part = |part: &Part| match part {
         Part::Heading(_, text) | Part::Section(_, text) | Part::Text(text) => count(text),
+        Part::Lines(lines) => count(&lines.join(" ")),
         Part::List(items) => items.iter().map(|item| item.about.as_deref().map_or(0, count) + count(&item.text)).sum(),
         Part::Table(Table { head, rows }) => {
             let head = head.iter().map(|title| count(title.words()) + 2);
@@ -167,10 +200,58 @@ impl Document {
 
     /// The same for a ticket or a chat.
     pub(crate) fn markdown(&self) -> String {
-        let mut out = format!("# {}\n\n", escape_markdown(&self.title));
+        let mut out =
+            if self.title.is_empty() { String::new() } else { format!("# {}\n\n", escape_markdown(&self.title)) };
         self.parts.iter().for_each(|part| markdown(&mut out, part));
         out
     }
+
+    /// The same for a terminal.
+    pub(crate) fn plain(&self) -> String {
+        let title = (!self.title.is_empty()).then(|| Part::Heading(1, self.title.clone()));
+        plain_lines(title.iter().chain(&self.parts)).iter().flat_map(|line| [line.trim_end(), "\n"]).collect()
+    }
+}
+
+fn plain_lines<'a>(parts: impl Iterator<Item = &'a Part>) -> Vec<String> {
+    let (mut lines, mut previous) = (Vec::new(), None);
+    let line = |text: &str| safe(text).into_owned();
+    for part in parts {
+        // What a heading or a sentence introduces follows it without an empty line.
+        let is_introduced = match (previous.replace(part), part) {
+            (None, _) | (Some(Part::Text(_)), Part::List(_)) => true,
+            (Some(Part::Heading(2.., _)), next) => !matches!(next, Part::Heading(..)),
+            _ => false,
+        };
+        lines.extend((!is_introduced).then(String::new));
+        match part {
+            Part::Heading(1, text) => lines.push(format!("=== {} ===", safe(text))),
+            Part::Heading(_, text)
+            | Part::Section(_, text)
+            | Part::Text(text)
+            | Part::Figure(Figure { words: text, .. }) => {
+                lines.push(line(text));
+            }
+            Part::Lines(texts) => lines.extend(texts.iter().map(|text| line(text))),
+            Part::List(items) => lines.extend(items.iter().map(|Item { about, text }| {
+                line(&format!("  {}{text}", about.as_ref().map_or_default(|about| format!("{about} "))))
+            })),
+            Part::Folded(what, parts) => lines.extend([line(what)].into_iter().chain(plain_lines(parts.iter()))),
+            Part::Table(Table { head, rows }) => {
+                let mut table = comfy_table::Table::new();
+                table.load_style(presets::NOTHING);
+                table.set_header(head.iter().map(|title| line(title.words())));
+                for (column, title) in table.column_iter_mut().zip(head) {
+                    if let Title::Figures(_) = title {
+                        column.set_cell_alignment(CellAlignment::Right);
+                    }
+                }
+                table.add_rows(rows.iter().map(|cells| cells.iter().map(|cell| line(cell.text()))));
+                lines.extend(table.lines());
+            }
+        }
+    }
+    lines
 }
 
 fn html(out: &mut String, part: &Part) {
@@ -179,6 +260,7 @@ fn html(out: &mut String, part: &Part) {
         Part::Heading(level, text) => writeln!(out, "<h{level}>{}</h{level}>", escape_html(text)),
         Part::Section(number, text) => writeln!(out, "<h2 id=\"s{number}\">{}</h2>", escape_html(text)),
         Part::Text(text) => writeln!(out, "<p>{}</p>", escape_html(text)),
+        Part::Lines(lines) => writeln!(out, "<p>{}</p>", escape_html(&lines.join(" "))),
         Part::List(items) => {
             let about = |item: &Item| item.about.as_deref().map(|about| format!("<b>{}</b> ", escape_html(about)));
             let item = |item: &Item| {
@@ -226,6 +308,7 @@ fn markdown(out: &mut String, part: &Part) {
         Part::Heading(level, text) => writeln!(out, "{} {}\n", "#".repeat(*level), escape_markdown(text)),
         Part::Section(_, text) => writeln!(out, "## {}\n", escape_markdown(text)),
         Part::Text(text) => writeln!(out, "{}\n", escape_markdown(text)),
+        Part::Lines(lines) => writeln!(out, "{}\n", escape_markdown(&lines.join(" "))),
         Part::List(items) => {
             let about = |item: &Item| item.about.as_deref().map(|about| format!("**{}** ", escape_markdown(about)));
             let item = |item: &Item| {
@@ -252,16 +335,11 @@ fn markdown(out: &mut String, part: &Part) {
             };
             let head = row(table.head.iter().map(|title| escape_markdown(title.words())).collect());
             let line = row(table.head.iter().map(line).collect());
-            let rows = table.rows.iter().map(|cells| row(cells.iter().map(markdown_cell).collect()));
+            let rows =
+                table.rows.iter().map(|cells| row(cells.iter().map(|cell| escape_markdown(cell.text())).collect()));
             writeln!(out, "{head}{line}{}", rows.collect::<String>())
         }
     };
-}
-
-fn markdown_cell(cell: &Cell) -> String {
-    match cell {
-        Cell::Text(text) | Cell::Word(text, _) | Cell::Link(text, _) => escape_markdown(text),
-    }
 }
 
 #[cfg(test)]
@@ -294,6 +372,7 @@ mod tests {
         assert!(page.contains("&lt;b&gt;[x](javascript:y)") && page.contains("<a href=\"#s1\">"), "{page}");
         let text = document.markdown();
         assert!(!text.contains("[x]") && text.contains("| ---: |\n| \\<b\\>"), "{text}");
+        assert!(!document.plain().contains('\x1b'));
         for out in [page, text] {
             assert!(!out.contains("<b>[") && !out.contains("<b><") && !out.contains('\x1b'), "{out}");
             assert!(!out.contains("<script") && !out.contains("src=") && !out.contains("://"), "{out}");

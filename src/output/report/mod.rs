@@ -2,7 +2,6 @@
 
 pub(crate) mod clusters;
 pub(crate) mod document;
-mod grid;
 pub(crate) mod hash;
 pub(crate) mod incident;
 pub mod json;

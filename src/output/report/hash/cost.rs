@@ -11,8 +11,7 @@ use crate::metadata::what_if::Reader;
 use crate::metadata::{TopicInput, has_hash};
 use crate::model::Name;
 use crate::model::figures::{count, plural};
-use crate::output::report::grid::Column::{Figures, Text};
-use crate::output::report::grid::Grid;
+use crate::output::report::document::{Part, Title};
 
 #[derive(Debug, Serialize)]
 pub(super) struct Costs {
@@ -62,32 +61,32 @@ impl Costs {
         }
     }
 
-    pub(super) fn table(&self) -> String {
-        let mut out = format!(
+    pub(super) fn parts(&self) -> Vec<Part> {
+        let meaning = [
             "What the group coordinators would hold in memory to notice changes of topics and racks, what one epoch of \
-             every group would\nwrite, and how many partitions a change of one topic would make them go through \
-             (KIP-1101).\n\nHere: {} with a hash, {}. EXAMPLE: one group on 2,000 partitions in 3 racks.\n\n",
-            plural(self.groups, "group"),
-            plural(self.topics, "topic"),
-        );
-        let mut table = Grid::plain(&[
-            Text("WHAT IS KEPT"),
-            Figures("HOLDS"),
-            Figures("WRITES"),
-            Figures("PARTITIONS"),
-            Figures("EXAMPLE: HOLDS"),
-            Figures("WRITES"),
-            Figures("PARTITIONS"),
-        ]);
+             every group would",
+            "write, and how many partitions a change of one topic would make them go through (KIP-1101).",
+        ];
+        let (groups, topics) = (plural(self.groups, "group"), plural(self.topics, "topic"));
+        let sizes = format!("Here: {groups} with a hash, {topics}. EXAMPLE: one group on 2,000 partitions in 3 racks.");
+        let head = [
+            Title::text("WHAT IS KEPT"),
+            Title::figures("HOLDS"),
+            Title::figures("WRITES"),
+            Title::figures("PARTITIONS"),
+            Title::figures("EXAMPLE: HOLDS"),
+            Title::figures("WRITES"),
+            Title::figures("PARTITIONS"),
+        ];
+        let mut rows = Vec::new();
         let bytes = |bytes: usize| format!("{}B", count(bytes as u128));
         for (here, example) in self.ways.iter().zip(&self.example) {
             let mut row = vec![here.way.to_owned()];
             for way in [here, example] {
                 row.extend([bytes(way.holds_bytes), bytes(way.writes_bytes), count(way.partitions as u128)]);
             }
-            table.add_row(row);
+            rows.push(row);
         }
-        table.write_to(&mut out);
-        out
+        vec![Part::Lines(meaning.map(str::to_owned).into()), Part::Text(sizes), Part::table(head, rows)]
     }
 }

@@ -11,8 +11,6 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::grid::Column::{Figures, Text};
-use super::grid::Grid;
 use super::json::metadata::{self, Topic};
 use super::{Format, Outcome};
 use crate::diagnosis::monitor::metadata::{describe, readers};
@@ -22,6 +20,7 @@ use crate::metadata::edit::Edit;
 use crate::metadata::what_if::{EditError, Reader, foresee};
 use crate::metadata::{has_hash, topic_hash};
 use crate::model::{Name, Presence};
+use crate::output::report::document::{Document, Part, Title};
 use cost::Costs;
 use what_if::WhatIf;
 
@@ -144,27 +143,29 @@ impl Report {
         Ok(match format {
             Format::Json => crate::model::name::safe_json(&serde_json::to_string_pretty(self)?).into_owned() + "\n",
             Format::Table => {
-                let answers = [self.what_if.as_ref().map(WhatIf::table), self.cost.as_ref().map(Costs::table)];
-                let answers: Vec<String> = answers.into_iter().flatten().collect();
-                if answers.is_empty() { self.table() } else { answers.join("\n") }
+                let answers = [self.what_if.as_ref().map(WhatIf::parts), self.cost.as_ref().map(Costs::parts)];
+                let answers: Vec<Part> = answers.into_iter().flatten().flatten().collect();
+                Document { parts: if answers.is_empty() { self.tables() } else { answers }, ..Document::default() }
+                    .plain()
             }
         })
     }
 
-    fn table(&self) -> String {
-        let mut out = String::new();
+    fn tables(&self) -> Vec<Part> {
+        let mut tables = Vec::new();
         if !self.topics.is_empty() {
-            let mut table = Grid::plain(&[
-                Text("TOPIC"),
-                Text("ID"),
-                Figures("PARTITIONS"),
-                Figures("HASH"),
-                Text("HEX"),
-                Text("RACKS"),
-            ]);
+            let head = [
+                Title::text("TOPIC"),
+                Title::text("ID"),
+                Title::figures("PARTITIONS"),
+                Title::figures("HASH"),
+                Title::text("HEX"),
+                Title::text("RACKS"),
+            ];
+            let mut rows = Vec::new();
             for topic in &self.topics {
                 let (hash, hex) = hash_cells(topic.hash.as_deref());
-                table.add_row([
+                rows.push([
                     topic.topic.to_string(),
                     topic.id.clone().unwrap_or_else(|| "-".to_owned()),
                     topic.partitions.to_string(),
@@ -173,17 +174,18 @@ impl Report {
                     racks(topic),
                 ]);
             }
-            table.write_to(&mut out);
+            tables.push(Part::table(head, rows));
         }
         if !self.groups.is_empty() {
-            let mut table = Grid::plain(&[
-                Text("GROUP"),
-                Text("TYPE"),
-                Figures("EPOCH"),
-                Figures("COMPUTED"),
-                Text("HEX"),
-                Text("STORED"),
-            ]);
+            let head = [
+                Title::text("GROUP"),
+                Title::text("TYPE"),
+                Title::figures("EPOCH"),
+                Title::figures("COMPUTED"),
+                Title::text("HEX"),
+                Title::text("STORED"),
+            ];
+            let mut rows = Vec::new();
             for group in &self.groups {
                 let (epoch, computed, stored) = match &group.hash {
                     Hash::Live(live) => (live.epoch(), live.computed_hash(), live.verdict()),
@@ -197,7 +199,7 @@ impl Report {
                     Hash::Unused { .. } => (None, None, "no hash in this protocol".to_owned()),
                 };
                 let (computed, hex) = hash_cells(computed);
-                table.add_row([
+                rows.push([
                     group.group.to_string(),
                     Name::new(&group.r#type).to_string(),
                     epoch.map_or_else(|| "-".to_owned(), |epoch| epoch.to_string()),
@@ -206,12 +208,9 @@ impl Report {
                     stored,
                 ]);
             }
-            if !out.is_empty() {
-                out.push('\n');
-            }
-            table.write_to(&mut out);
+            tables.push(Part::table(head, rows));
         }
-        out
+        tables
     }
 }
 

@@ -1,15 +1,12 @@
 //! What hypothetical changes would do to the groups: `lagtop hash --what-if`.
 
-use std::fmt::Write as _;
-
 use serde::Serialize;
 
 use crate::metadata::edit::Edit;
 use crate::metadata::what_if::{Foreseen, Foresight};
 use crate::model::Name;
 use crate::model::figures::count;
-use crate::output::report::grid::Column::{Figures, Text};
-use crate::output::report::grid::Grid;
+use crate::output::report::document::{Part, Title};
 use crate::output::report::json::kind;
 use crate::output::report::json::metadata::effect;
 
@@ -86,30 +83,22 @@ impl WhatIf {
         self.groups[group].hash_after.as_deref()
     }
 
-    pub(super) fn table(&self) -> String {
-        let mut out = format!("{}\n", self.summary);
-        for Changed { topic, text, .. } in &self.changes {
-            // Writing to a string cannot fail.
-            let _ = writeln!(out, "  {topic}: {text}");
-        }
-        if self.changes.is_empty() {
-            out.push_str("  No topic would change.\n");
-        }
-        if self.groups.is_empty() {
-            return out;
-        }
-        out.push('\n');
-        let mut table = Grid::plain(&[
-            Text("GROUP"),
-            Text("TYPE"),
-            Figures("MEMBERS"),
-            Figures("LAG"),
-            Text("TOPICS"),
-            Text("WHAT HAPPENS"),
-        ]);
+    pub(super) fn parts(&self) -> Vec<Part> {
+        let changes = self.changes.iter().map(|Changed { topic, text, .. }| format!("{topic}: {text}"));
+        let none = self.changes.is_empty().then(|| "No topic would change.".to_owned());
+        let mut parts = vec![Part::Text(self.summary.clone()), Part::list(changes.chain(none))];
+        let head = [
+            Title::text("GROUP"),
+            Title::text("TYPE"),
+            Title::figures("MEMBERS"),
+            Title::figures("LAG"),
+            Title::text("TOPICS"),
+            Title::text("WHAT HAPPENS"),
+        ];
+        let mut rows = Vec::new();
         for group in &self.groups {
             let topics: Vec<String> = group.topics.iter().map(Name::to_string).collect();
-            table.add_row([
+            rows.push([
                 group.group.to_string(),
                 Name::new(&group.r#type).to_string(),
                 group.members.map_or_else(|| "-".to_owned(), |members| members.to_string()),
@@ -118,7 +107,7 @@ impl WhatIf {
                 group.text.to_string(),
             ]);
         }
-        table.write_to(&mut out);
-        out
+        parts.extend((!rows.is_empty()).then(|| Part::table(head, rows)));
+        parts
     }
 }

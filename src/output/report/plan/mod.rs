@@ -18,6 +18,7 @@ use crate::diagnosis::plan::{
 use crate::metadata::edit::{Count, Edit};
 use crate::metadata::what_if::{Foreseen, foresee};
 use crate::model::{Name, name};
+use crate::output::look::Charset;
 
 pub(crate) use input::MemberDetails;
 pub(crate) use input::Saved;
@@ -145,8 +146,8 @@ impl<'a> PlanReport<'a> {
     /// If it cannot be written as JSON.
     pub(crate) fn print(&self, format: PlanFormat) -> serde_json::Result<String> {
         Ok(match format {
-            PlanFormat::Table => text::print(self, false),
-            PlanFormat::Markdown => text::print(self, true),
+            PlanFormat::Table => text::document(self, Charset::Ascii).plain(),
+            PlanFormat::Markdown => text::document(self, Charset::Unicode).markdown(),
             PlanFormat::Properties => self.properties(),
             PlanFormat::Json => name::safe_json(&serde_json::to_string_pretty(&json::plan(self))?).into_owned() + "\n",
         })

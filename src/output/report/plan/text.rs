@@ -1,7 +1,5 @@
-//! A plan as text for people: a table for a terminal, or Markdown for a ticket. Control characters in names are
-//! escaped.
+//! A plan as a document for people, which becomes a table for a terminal or Markdown for a ticket.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
@@ -17,11 +15,8 @@ use crate::diagnosis::plan::{
 use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
 use crate::model::figures::{count, duration, plural};
-use crate::model::name::safe;
 use crate::output::look::{Charset, Look};
-use crate::output::report::document::escape_markdown;
-use crate::output::report::grid::Column::{self, Figures, Text};
-use crate::output::report::grid::Grid;
+use crate::output::report::document::{Document, Part, Title};
 use crate::output::wording::figures::likely_time;
 use crate::output::wording::partition_list;
 use crate::output::wording::plan::{check_before_options, effort, mark_suffix};
@@ -31,128 +26,74 @@ const LISTED: usize = 50;
 /// A longer list of a member's partitions becomes a count. The list of moves names them all.
 const LIST_WIDTH: usize = 20;
 
-/// The text so far, and its format.
-struct Page {
-    out: String,
-    markdown: bool,
+pub(super) fn document(report: &PlanReport<'_>, charset: Charset) -> Document {
+    let parts = match &report.by_start {
+        Some(starts) => answer_for_each_start(report.saved, starts, charset),
+        None => answer(report, charset),
+    };
+    Document { parts, ..Document::default() }
 }
 
-impl Page {
-    fn line(&mut self, line: &str) {
-        // Writing to a string cannot fail.
-        let _ = writeln!(self.out, "{}", line.trim_end());
-    }
-
-    fn title(&mut self, title: &str) {
-        self.line("");
-        let title = if self.markdown { format!("### {title}\n") } else { title.to_owned() };
-        self.line(&title);
-    }
-
-    fn item(&mut self, item: &str) {
-        let item = if self.markdown { format!("- {item}") } else { format!("  {item}") };
-        self.line(&item);
-    }
-
-    fn table(&mut self, columns: &[Column], rows: Vec<Vec<String>>) {
-        let mut table = if self.markdown { Grid::markdown(columns) } else { Grid::plain(columns) };
-        for row in rows {
-            table.add_row(row);
-        }
-        table.write_to(&mut self.out);
-    }
-
-    fn lag(&self, lag: LagSum) -> String {
-        lag.cell(if self.markdown { "≥" } else { ">=" }, |records| records.to_string())
-    }
-
-    /// A name, escaped so that it cannot break the page.
-    fn name(&self, name: &Name) -> String {
-        self.escaped(name.safe())
-    }
-
-    /// Text from a saved plan, escaped because anyone may have written it.
-    fn text(&self, text: &str) -> String {
-        self.escaped(safe(text))
-    }
-
-    /// The text, escaped so that Markdown sees no markup, HTML or links in it.
-    fn escaped(&self, safe: Cow<'_, str>) -> String {
-        if !self.markdown {
-            return safe.into_owned();
-        }
-        escape_markdown(&safe)
-    }
+fn section(title: &str, content: Part) -> [Part; 2] {
+    [Part::Heading(3, title.to_owned()), content]
 }
 
-pub(super) fn print(report: &PlanReport<'_>, markdown: bool) -> String {
-    let mut page = Page { out: String::new(), markdown };
-    if let Some(starts) = &report.by_start {
-        return print_each_start(page, report.saved, starts);
-    }
-    head(&mut page, report);
-    members(&mut page, report);
-    moves(&mut page, report);
-    if report.plan().members.iter().any(|member| member.gained > 0) {
-        page.title("How to get there");
-        let way = page.text(&how(report));
-        page.item(&way);
-    }
-    options(&mut page, report);
-    if report.with_statistics {
-        page.line("");
-        figures(&mut page, report);
-        frontier(&mut page, report);
-    }
+fn lag_cell(lag: LagSum, charset: Charset) -> String {
+    lag.cell(if charset == Charset::Unicode { "≥" } else { ">=" }, |records| records.to_string())
+}
+
+fn answer(report: &PlanReport<'_>, charset: Charset) -> Vec<Part> {
     let plan = report.plan();
-    if !plan.notes.is_empty() || report.by_itself.is_some() {
-        page.title("Notes");
-        if let Some(Foreseen { impact, hash, .. }) = &report.by_itself {
-            let hash = match hash {
-                (Some(before), Some(after)) => format!(" ({before} -> {after})"),
-                _ => String::new(),
-            };
-            page.item(&format!("more partitions: the group {impact}{hash}"));
-        }
-        for note in &plan.notes {
-            let note = page.text(note);
-            page.item(&note);
+    let mut parts = Vec::from(head(report));
+    parts.push(members(report, charset));
+    parts.extend(moves(report));
+    if plan.members.iter().any(|member| member.gained > 0) {
+        parts.extend(section("How to get there", Part::list([how(report)])));
+    }
+    parts.extend(options(report));
+    if report.with_statistics {
+        parts.push(figures(report, charset));
+        parts.extend(frontier(report).into_iter().flatten());
+    }
+    let by_itself = report.by_itself.as_ref().map(|Foreseen { impact, hash, .. }| {
+        let hash = match hash {
+            (Some(before), Some(after)) => format!(" ({before} -> {after})"),
+            _ => String::new(),
+        };
+        format!("more partitions: the group {impact}{hash}")
+    });
+    let notes: Vec<String> = by_itself.into_iter().chain(plan.notes.iter().map(ToString::to_string)).collect();
+    let assumptions = plan.assumptions.iter().map(ToString::to_string).collect();
+    for (title, items) in [("Notes", notes), ("Assumptions", assumptions)] {
+        if !items.is_empty() {
+            parts.extend(section(title, Part::list(items)));
         }
     }
-    if !plan.assumptions.is_empty() {
-        page.title("Assumptions");
-        for assumption in &plan.assumptions {
-            let assumption = page.text(assumption);
-            page.item(&assumption);
-        }
-    }
-    page.out
+    parts
 }
 
 /// The whole answer for each start, since the plan and the options may both differ.
-fn print_each_start(mut page: Page, saved: &Saved, starts: &[PlanReport<'_>; 2]) -> String {
+fn answer_for_each_start(saved: &Saved, starts: &[PlanReport<'_>; 2], charset: Charset) -> Vec<Part> {
     let with_records =
         saved.basis.uncommitted.iter().map(|(_, records)| u128::from(*records)).filter(|records| *records > 0);
     let (records, partitions) = (count(with_records.clone().sum::<u128>()), plural(with_records.count(), "partition"));
-    let group = page.name(&saved.group);
-    page.line(&format!("{group} may or may not read {records} records in {partitions} without a commit."));
-    page.line("Look up its auto.offset.reset, and pass that as --assume-reset to get only that answer.");
+    let mut parts = vec![Part::Lines(vec![
+        format!("{} may or may not read {records} records in {partitions} without a commit.", saved.group),
+        "Look up its auto.offset.reset, and pass that as --assume-reset to get only that answer.".to_owned(),
+    ])];
     for report in starts {
-        let title = format!("If it starts at {}", report.saved.basis.reset.name());
-        page.line("");
-        page.line(&if page.markdown { format!("# {title}") } else { format!("=== {title} ===") });
-        page.line("");
-        page.out.push_str(&print(report, page.markdown));
+        parts.push(Part::Heading(1, format!("If it starts at {}", report.saved.basis.reset.name())));
+        parts.extend(answer(report, charset));
     }
-    page.out
+    parts
 }
 
-fn head(page: &mut Page, report: &PlanReport<'_>) {
+fn head(report: &PlanReport<'_>) -> [Part; 2] {
     let Saved { group, kind, taken_at, simulated, basis, .. } = report.saved;
     let plan = report.plan();
-    let mut words = vec![page.name(group), page.text(kind)];
+    let mut words = vec![group.to_string(), kind.clone()];
     if let Some(assignor) = &basis.assignor {
-        words.push(format!("{} now", page.name(assignor)));
+        words.push(format!("{assignor} now"));
     }
     words.push(format!("{} then ({})", plan.assignor, plan.fit.words()));
     if plan.approximate {
@@ -162,21 +103,20 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
         words.push("SIMULATED".to_owned());
     }
     if let Some(taken_at) = taken_at {
-        words.push(page.text(taken_at));
+        words.push(taken_at.clone());
     }
-    let line = words.join("  ");
-    page.line(&if page.markdown { format!("## {line}\n") } else { line });
+
     let now = basis.input.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
     let then = plan.members.iter().map(|member| report.members.names.name(&member.id)).collect::<Vec<_>>();
-    let now = drains(page, &report.now.drains, &now);
+    let now = drains(&report.now.drains, &now);
     let moves = plural(plan.moves, "move");
     let sentence = if let Some(partial) = &report.answer.partial_recovery {
-        format!("Drains now: {now}. With {} and {moves}: {}.", plan.assignor, page.text(&partial.to_string()))
+        format!("Drains now: {now}. With {} and {moves}: {partial}.", plan.assignor)
     } else {
-        let then = report.answer.drain_range().map_or_else(|| drains(page, &plan.drains, &then), likely_time);
+        let then = report.answer.drain_range().map_or_else(|| drains(&plan.drains, &then), likely_time);
         format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor)
     };
-    page.line(&sentence);
+    let mut lines = vec![sentence];
     // The dashboard's keys for more and fewer members keep the assignor, so their forecast is here too.
     let change = match &plan.question.without[..] {
         [] => crate::output::wording::plan::members(&plan.question),
@@ -189,14 +129,14 @@ fn head(page: &mut Page, report: &PlanReport<'_>) {
         basis.answer_reusing_cached_plans(&question, report.members.held.as_ref(), report.setup.program).ok()
     });
     if let Some((alone, members)) = unswitched.map(|answer| answer.plan).zip(change) {
-        page.line(&format!("With {members} alone, still under {}: {}.", alone.assignor, alone.drains.group));
+        lines.push(format!("With {members} alone, still under {}: {}.", alone.assignor, alone.drains.group));
     }
-    page.line("");
+    [Part::Heading(2, words.join("  ")), Part::Lines(lines)]
 }
 
 /// When a group drains its lag. If that is never or unknown, the reason follows.
-fn drains(page: &Page, drains: &DrainView, members: &[&Name]) -> String {
-    let why = drains.why(|place| members.get(place).map_or_default(|id| page.name(id)));
+fn drains(drains: &DrainView, members: &[&Name]) -> String {
+    let why = drains.why(|place| members.get(place).map_or_default(ToString::to_string));
     match why {
         Some(why) => format!("{} ({why})", drains.group),
         None => drains.group.to_string(),
@@ -204,7 +144,7 @@ fn drains(page: &Page, drains: &DrainView, members: &[&Name]) -> String {
 }
 
 /// What each member of the plan owns, keeps and gets, in words.
-fn partition_lists(page: &Page, report: &PlanReport<'_>) -> Vec<[String; 3]> {
+fn partition_lists(report: &PlanReport<'_>) -> Vec<[String; 3]> {
     let (input, plan) = (&report.saved.basis.input, report.plan());
     let words = short_topic_names(&input.topics.iter().map(|topic| &topic.name).collect::<Vec<_>>());
     let listed = |tp: &TopicPartition| ListedPartition {
@@ -224,26 +164,26 @@ fn partition_lists(page: &Page, report: &PlanReport<'_>) -> Vec<[String; 3]> {
         let stays = |tp: &TopicPartition| report.answer.owner(tp.topic as usize, tp.partition as i32) == Some(place);
         let keeps = owns.iter().copied().filter(stays).collect();
         [owns, keeps, gains.get(&planned.id).cloned().unwrap_or_default()].map(|partitions| {
-            page.text(&partition_list::plain(&partitions.iter().map(listed).collect::<Vec<_>>(), LIST_WIDTH, &look))
+            partition_list::plain(&partitions.iter().map(listed).collect::<Vec<_>>(), LIST_WIDTH, &look)
         })
     };
     plan.members.iter().enumerate().map(lists).collect()
 }
 
-fn members(page: &mut Page, report: &PlanReport<'_>) {
-    let (now, lists) = (&report.now, partition_lists(page, report));
+fn members(report: &PlanReport<'_>, charset: Charset) -> Part {
+    let (now, lists) = (&report.now, partition_lists(report));
     let row = |(place, planned): (usize, &PlannedMember)| {
         let [owns, keeps, gets] = lists[place].clone();
-        let mut row = vec![page.name(report.members.names.name(&planned.id))];
+        let mut row = vec![report.members.names.name(&planned.id).to_string()];
         match report.member_lag_now(place).zip(now.members.get(place)) {
-            Some((lag, drain)) => row.extend([page.lag(lag), drain.to_string(), owns]),
+            Some((lag, drain)) => row.extend([lag_cell(lag, charset), drain.to_string(), owns]),
             None => row.extend([String::new(), "new".into(), String::new()]),
         }
-        row.push(if page.markdown { "→".into() } else { "->".into() });
+        row.push(if charset == Charset::Unicode { "→".into() } else { "->".into() });
         if planned.presence == MemberChange::Leaves {
             row.extend([String::new(), "leaves".into()]);
         } else {
-            row.extend([page.lag(planned.lag_sum()), planned.drain.to_string(), keeps, gets]);
+            row.extend([lag_cell(planned.lag_sum(), charset), planned.drain.to_string(), keeps, gets]);
         }
         row
     };
@@ -256,18 +196,25 @@ fn members(page: &mut Page, report: &PlanReport<'_>) {
     let folds = others > 0 && !report.with_statistics;
     let mut rows: Vec<Vec<String>> = members.into_iter().filter(|it| !(folds && is_bystander(it))).map(row).collect();
     rows.extend(folds.then(|| vec![format!("{others} more, no backlog")]));
-    let lag = [Figures("LAG"), Figures("DRAINS")];
-    page.table(
-        &[&[Text("MEMBER")][..], &lag, &[Text("OWNS"), Text("")], &lag, &[Text("KEEPS"), Text("GETS")]].concat(),
+    let lag = [Title::figures("LAG"), Title::figures("DRAINS")];
+    Part::table(
+        [
+            &[Title::text("MEMBER")][..],
+            &lag,
+            &[Title::text("OWNS"), Title::text("")],
+            &lag,
+            &[Title::text("KEEPS"), Title::text("GETS")],
+        ]
+        .concat(),
         rows,
-    );
+    )
 }
 
-fn figures(page: &mut Page, report: &PlanReport<'_>) {
+fn figures(report: &PlanReport<'_>, charset: Charset) -> Part {
     let (now, then) = (&report.now.metrics, &report.plan().metrics);
     let ratio = |value: Option<f64>| value.map_or_else(|| "-".to_owned(), |value| format!("{value:.2}"));
     let is_lower_bound = report.has_unknown_lag();
-    let lag = |records: u128| page.lag(LagSum { records, is_lower_bound });
+    let lag = |records: u128| lag_cell(LagSum { records, is_lower_bound }, charset);
     // A ratio of two lower bounds is no bound at all.
     let lag_ratio = |value: Option<f64>| if is_lower_bound { "?".to_owned() } else { ratio(value) };
     let row = |what: &str, figure: &dyn Fn(&Metrics) -> String| vec![what.to_owned(), figure(now), figure(then)];
@@ -294,10 +241,10 @@ fn figures(page: &mut Page, report: &PlanReport<'_>) {
         rows.push(row("largest member lag", &|ahead| ahead.largest_lag.to_string()));
         rows.push(row("lag, max / mean", &|ahead| ratio(ahead.over_mean)));
     }
-    page.table(&[Text(""), Figures("NOW"), Figures("THEN")], rows);
+    Part::table([Title::text(""), Title::figures("NOW"), Title::figures("THEN")], rows)
 }
 
-fn moves(page: &mut Page, report: &PlanReport<'_>) {
+fn moves(report: &PlanReport<'_>) -> [Part; 2] {
     let rates = &report.saved.basis.pace;
     let input = |moved: &Moved<'_>| rates.written(moved.id);
     let mut moves = report.moves();
@@ -313,7 +260,7 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
     if taken > 0 {
         let _ = write!(title, "; newly assigned: {taken}");
     }
-    page.title(&title);
+    let mut items = Vec::new();
     // An excerpt of a large table leaves out hundreds of partitions. Their lines would all say the same.
     let is_blank = |moved: &Moved<'_>| moved.from.is_none() && rates.backlog(moved.id) == 0 && input(moved).is_none();
     let blank = moves.iter().filter(|moved| is_blank(moved)).count();
@@ -322,32 +269,33 @@ fn moves(page: &mut Page, report: &PlanReport<'_>) {
         moves.retain(|moved| !is_blank(moved));
     }
     for moved @ Moved { topic, id, from, to } in moves.iter().take(LISTED) {
-        let from = from.map_or_else(|| "unassigned".to_owned(), |from| page.name(report.members.names.name(from)));
-        let (topic, to) = (page.name(topic), page.name(report.members.names.name(to)));
+        let from = from.map_or_else(|| "unassigned".to_owned(), |from| report.members.names.name(from).to_string());
+        let to = report.members.names.name(to);
         let input = input(moved).map_or_default(|rate| format!(", {rate:.1}/s in"));
         let backlog = if rates.lacks_lag_of(&[*id]) { "unknown".to_owned() } else { rates.backlog(*id).to_string() };
         let line = format!("{topic}-{}  {from} -> {to}  (backlog {backlog}{input})", id.partition);
-        page.item(&line);
+        items.push(line);
     }
     if moves.len() > LISTED {
-        page.item(&format!("and {} more", moves.len() - LISTED));
+        items.push(format!("and {} more", moves.len() - LISTED));
     }
     if sums_up {
-        page.item(&format!("{blank} partitions have neither an owner nor a backlog in the input, and are shared out"));
+        items.push(format!("{blank} partitions have neither an owner nor a backlog in the input, and are shared out"));
     }
+    section(&title, Part::list(items))
 }
 
-fn frontier(page: &mut Page, report: &PlanReport<'_>) {
+fn frontier(report: &PlanReport<'_>) -> Option<[Part; 2]> {
     let frontier = &report.plan().frontier;
     if frontier.len() < 2 || report.has_unknown_lag() {
-        return;
+        return None;
     }
-    page.title("Largest lag by number of moves");
     let rows = frontier.iter().map(|point| {
         let even = if point.even { "" } else { "less even partition counts" };
         vec![point.moves.to_string(), point.largest_lag.to_string(), even.to_owned()]
     });
-    page.table(&[Figures("MOVES"), Figures("LARGEST MEMBER LAG"), Text("")], rows.collect());
+    let head = [Title::figures("MOVES"), Title::figures("LARGEST MEMBER LAG"), Title::text("")];
+    Some(section("Largest lag by number of moves", Part::table(head, rows)))
 }
 
 /// The settings that give the plan, or why there are none.
@@ -369,23 +317,22 @@ fn how(report: &PlanReport<'_>) -> String {
 }
 
 /// The list of options, and how to carry out those that help.
-fn options(page: &mut Page, report: &PlanReport<'_>) {
+fn options(report: &PlanReport<'_>) -> Vec<Part> {
     let options = &report.options;
     if options.all_rows().is_empty() {
-        return;
+        return Vec::new();
     }
-    page.title("Options, the cheapest first");
     let row = |option: &PlanOption| {
-        let cells = [
+        [
             report.label(option) + &mark_suffix(options, option),
             option.describe_effect(),
             option.moved_partition_count.to_string(),
             effort(option, report.setup),
-        ];
-        cells.iter().map(|cell| page.text(cell)).collect()
+        ]
     };
-    let rows = options.all_rows().iter().map(row).collect();
-    page.table(&[Text("OPTION"), Text("FORECAST"), Figures("MOVES"), Text("WHAT IT TAKES")], rows);
+    let head = [Title::text("OPTION"), Title::text("FORECAST"), Title::figures("MOVES"), Title::text("WHAT IT TAKES")];
+    let mut parts =
+        Vec::from(section("Options, the cheapest first", Part::table(head, options.all_rows().iter().map(row))));
     let setting =
         |option: &PlanOption| Some(format!("{}: set {}", option.label(), report.instruction(&option.change)?));
     let steps = |option: &PlanOption| -> Vec<String> {
@@ -397,11 +344,7 @@ fn options(page: &mut Page, report: &PlanReport<'_>) {
     };
     let check = check_before_options(options).map(str::to_owned);
     let steps = check.into_iter().chain(options.helpful_options_best_first().flat_map(steps));
-    let lines: Vec<String> = steps.map(|step| page.text(&step)).collect();
-    if !lines.is_empty() {
-        page.line("");
-    }
-    for line in &lines {
-        page.item(line);
-    }
+    let steps: Vec<String> = steps.collect();
+    parts.extend((!steps.is_empty()).then(|| Part::list(steps)));
+    parts
 }
