@@ -49,11 +49,11 @@ pub mod source {
 }
 
 pub mod diagnosis {
+    pub use crate::diagnosis::cause::Advice;
     pub use crate::diagnosis::cause::commands::{
         GroupCommands, GroupTool, KafkaTools, Location, PartitionFilter, TransactionStep,
     };
     pub use crate::diagnosis::cause::lag_rise::LagRise;
-    pub use crate::diagnosis::cause::{Advice, Figure};
     pub use crate::diagnosis::evidence::limits::rule_book::{CommandConfig, GroupRule};
     pub use crate::diagnosis::evidence::{
         CommitSigns, Direction, Drain, NoDrain, PartitionLag, PartitionView, Reset, SkipCause, Thresholds, TimeLag,

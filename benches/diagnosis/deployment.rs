@@ -6,7 +6,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use lagtop::assign::Assignor;
-use lagtop::internal::diagnosis::{Advice, Drain, Figure, GroupView, Question, what_if};
+use lagtop::internal::diagnosis::{Advice, Drain, GroupView, Question, what_if};
 use serde::{Deserialize, Serialize};
 
 use crate::now_ms;
@@ -167,9 +167,9 @@ impl<'a> Deployment<'a> {
 
     /// Returns what was done, and the what-if question that describes it.
     fn follow(&mut self, advice: &Advice, group: &GroupView) -> Option<(String, Option<Question>)> {
-        let figure = |name: &str| advice.found.figures.iter().find(|(key, _)| *key == name).map(|(_, figure)| figure);
-        let count = |name: &str| if let Figure::Count(count) = figure(name)? { Some(*count as usize) } else { None };
-        let name = |name: &str| if let Figure::Name(name) = figure(name)? { Some(name) } else { None };
+        let figures = advice.figures();
+        let count = |name: &str| usize::try_from(figures.get(name)?.as_u64()?).ok();
+        let name = |name: &str| figures.get(name)?.as_str();
         let members = self.workers.len();
         let scales_against_skew = advice.remedy == "skewed_lag" && count("target").is_some();
         Some(match if scales_against_skew { "more_members" } else { advice.remedy } {
@@ -181,7 +181,7 @@ impl<'a> Deployment<'a> {
                 (format!("{wanted} members"), question)
             }
             "slow_member" => {
-                let member = group.members.iter().find(|member| Some(&member.id) == name("member"))?;
+                let member = group.members.iter().find(|member| Some(member.id.raw()) == name("member"))?;
                 let owned: Vec<i32> =
                     member.partitions.iter().flatten().map(|at| group.partitions[*at].partition).collect();
                 let named = self.workers.iter().position(|worker| owned.contains(&worker.state().last_partition))?;
@@ -213,7 +213,7 @@ impl<'a> Deployment<'a> {
                 }
                 self.restart_in_turn([(setting.name.to_owned(), value)], |_| std::thread::sleep(BETWEEN_RESTARTS));
                 self.scale_to(members);
-                (action, name("assignor").and_then(|name| name.raw().parse::<Assignor>().ok()).map(Question::of))
+                (action, name("assignor").and_then(|name| name.parse::<Assignor>().ok()).map(Question::of))
             }
         })
     }

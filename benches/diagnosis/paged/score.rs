@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use lagtop::internal::diagnosis::{Figure, GroupView, Severity, TimeLag, Verdict, View};
+use lagtop::internal::diagnosis::{GroupView, Severity, TimeLag, Verdict, View};
 use lagtop::internal::model::Wall;
 use lagtop::internal::report::{Outcome, json};
 
@@ -116,11 +116,7 @@ fn print_recoveries(views: &Views, faults: &[Fault]) {
 /// The remedy of a group's own first advice, and the cause that it names. Either may be empty.
 fn step_and_cause(group: &GroupView) -> [&str; 2] {
     let Some(first) = group.advice().iter().find(|advice| advice.remedy != "shared_cause") else { return [""; 2] };
-    let cause = first.found.figures.iter().find_map(|figure| match figure {
-        ("cause", Figure::Name(name)) => Some(name.raw()),
-        _ => None,
-    });
-    [first.remedy, cause.unwrap_or_default()]
+    [first.remedy, first.likelier_cause().unwrap_or_default()]
 }
 
 /// When the producer wrote the oldest record that the group has not committed.

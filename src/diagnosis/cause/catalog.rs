@@ -232,8 +232,8 @@ pub(crate) const FETCH_QUOTA: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Only(&[&rules::STUCK, &rules::REPEATS]),
     #[cfg(test)]
-    docs: "Many partitions stand still while others advance, as when a broker throttles the consumers. Check the \
-           client metric `fetch-throttle-time-max`. Figures: `partitions`, `topic`, `partition`, `offset`.",
+    docs: "Only a suspect of `where_to_look`. Many partitions stand still while others advance, as when a broker throttles \
+           the consumers. Check the client metric `fetch-throttle-time-max`. Figures: none.",
 };
 
 pub(crate) const STUCK_RECORD: Remedy = Remedy {
@@ -273,7 +273,7 @@ pub(crate) const SILENT_MEMBERS: Remedy = Remedy {
     name: "silent_members",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Facts,
-    addressed_rules: AddressedRules::Only(&[&rules::SILENT]),
+    addressed_rules: AddressedRules::Only(&[&rules::SILENT, &rules::REPEATS]),
     #[cfg(test)]
     docs: "Members stay in the group, but commit nothing although records wait. Find out what they are waiting for, \
            and restart them only if the `Do` line says so. Figures: `cause`, `members`, `member`, `host`. Settings: \
@@ -392,15 +392,14 @@ pub(crate) const SHARED_BOTTLENECK: Remedy = Remedy {
 };
 
 /// A member is slow because of one partition. Either its commits show that this partition's records take twice as long
-/// as the others, or the partition's former owner was just as slow. The remedy also applies if the owners of one topic
-/// are all behind and slow, and the other members keep up.
+/// as the others, or the partition's former owner was just as slow.
 pub(crate) const COSTLY_RECORDS: Remedy = Remedy {
     name: "costly_records",
     source: CONSUMER_GROUPS_DOC_TITLE,
     required_data: RequiredData::Speeds,
     addressed_rules: AddressedRules::Slowness(&[]),
     #[cfg(test)]
-    docs: "The records of one partition or topic take much longer to process than the others. Find out what is \
+    docs: "The records of one partition take much longer to process than the others. Find out what is \
            different about those records. Figures: `topic`, `partition`, `capacity`.",
 };
 
@@ -558,14 +557,12 @@ pub(crate) const WHERE_TO_LOOK: Remedy = Remedy {
     required_data: RequiredData::Facts,
     addressed_rules: AddressedRules::Any,
     #[cfg(test)]
-    docs: "The group is in trouble, and nothing points to one cause. The advice says what lagtop saw, such as a \
-           topic that was created again, and what to check next. Figures: `cause`, `member`.",
+    docs: "The group is in trouble, and nothing points to one cause. The advice says what lagtop saw, and names the \
+           suspects with the check that tells them apart. \
+           Figures: `cause`, `member`, `members`, `client_id`, `host`, `capacity`, `peer_rate`, \
+           `partitions`, `topic`, `partition`, `offset`. Settings: `time-lag`, if it may be a sink.",
 };
 
 /// [`SILENT_MEMBERS`] before any commit is overdue, while the verdict rests on the age of the records.
 pub(in crate::diagnosis::cause) const SILENT_SINCE_START: Remedy =
     Remedy { addressed_rules: AddressedRules::Slowness(&[]), ..SILENT_MEMBERS };
-
-/// [`SILENT_MEMBERS`] for members that go on polling, and commit the same offsets again.
-pub(in crate::diagnosis::cause) const REPEATING_MEMBERS: Remedy =
-    Remedy { addressed_rules: AddressedRules::Only(&[&rules::REPEATS]), ..SILENT_MEMBERS };

@@ -1,6 +1,6 @@
 //! The member and the partition that a group's trouble is about, so that the user can go on from there.
 
-use super::{ExplainedGroup, Figure};
+use super::{Advice, ExplainedGroup};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::Severity;
@@ -30,22 +30,15 @@ impl ExplainedGroup {
     }
 
     fn partition_named_by_cause(&self) -> Option<usize> {
-        let cause = self.root_cause_advice()?;
-        let (Figure::Name(topic), Figure::Count(number)) = (cause.figure("topic")?, cause.figure("partition")?) else {
-            return None;
-        };
-        self.partitions.iter().position(|row| row.topic == *topic && u128::try_from(row.partition) == Ok(*number))
+        let named = self.root_cause_advice()?.found.cause.partition()?;
+        self.partitions.iter().position(|row| (&row.topic, row.partition) == named)
     }
 
     /// Those that the cause names. Otherwise, the partition that the verdict names, and its owner or the last member to leave.
     pub(crate) fn culprit(&self) -> Culprit {
         let cause = self.root_cause_advice();
-        let figure = |name| cause.and_then(|cause| cause.figure(name));
         let named = cause.and_then(|cause| cause.found.named_member.as_ref());
-        let named_id = match figure("member") {
-            Some(Figure::Name(id)) => Some(id),
-            _ => named.map(|who| &who.id),
-        };
+        let named_id = cause.and_then(Advice::member_id);
         let named_member = named_id.and_then(|id| self.members.iter().position(|member| member.id == *id));
         if named.is_some() && named_member.is_none() {
             return Culprit { member: named.cloned(), partition: None };

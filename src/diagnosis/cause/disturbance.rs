@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use super::Case;
-use super::case::speeds::lacks_capacity;
+use super::case::speed::lacks_capacity;
 use super::shared_cause::SharedCause;
 use super::what_changed::IncidentTimeline;
 use crate::diagnosis::evidence::Direction;

@@ -5,12 +5,14 @@ use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::attempts::forecast::{ForecastTracker, GroupAfterPoll, MissedForecast};
 use super::attempts::{AddedPartitions, PartitionCounts};
 use super::input_past::InputPast;
 use super::lag_rise::{self, LagRise};
 use super::lazy::AdviceCache;
 use super::shared_cause::SharedCause;
 use super::shared_cause::search::SharedCauseTracker;
+use super::symptoms::held::HeldSymptoms;
 use super::what_changed::{self, BrokerHistory, CoordinatorHistory, IncidentTimeline, TimelineInput};
 use super::{AdviceContext, Disturbance, changes, deadline};
 use crate::diagnosis::assessment::AssessedGroup;
@@ -19,7 +21,7 @@ use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogHistories;
 use crate::diagnosis::evidence::{LossDeadline, Retention, Tracker, runs_on_schedule};
 use crate::diagnosis::forecast::partition_limits::may_have_backlog;
-use crate::diagnosis::plan::{ForecastTracker, GroupAfterPoll, HeldPlan, MissedForecast, PlannedGroup};
+use crate::diagnosis::plan::{HeldPlan, PlannedGroup};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::COMMIT_GRACE;
@@ -63,6 +65,7 @@ pub(crate) struct CauseMemory {
     coordinator_history: CoordinatorHistory,
     partition_counts: PartitionCounts,
     last_disturbance: Option<(Wall, Disturbance)>,
+    held_symptoms: HeldSymptoms,
     /// Kept only while the group has a backlog.
     forecast_tracker: Option<Box<ForecastTracker>>,
 }
@@ -149,7 +152,7 @@ pub(crate) fn prepare(
         })
     });
     let loss_deadline = deadline::of_group(group, now);
-    ExplainedGroup {
+    let mut group = ExplainedGroup {
         loss_deadline: loss_deadline.zip(started).map(|(deadline, started)| deadline.on_wall_clock(started)),
         loses_records_soon: deadline::is_soon(group, loss_deadline, now),
         planned,
@@ -163,7 +166,12 @@ pub(crate) fn prepare(
         is_advice_hidden: advice_context.is_some() && !context.settings.shows_advice,
         advice_context,
         cache: AdviceCache::default(),
+    };
+    let held_symptoms = memory.held_symptoms.observe(&group, now);
+    if let Some(context) = &mut group.advice_context {
+        context.held_symptoms = held_symptoms;
     }
+    group
 }
 
 /// How the lag rose, what was changed, and what came of that.
@@ -257,5 +265,6 @@ fn advice_context(
         retention_by_topic: retention.collect(),
         log_start_trends: if has_unread_records { log_start_trends.collect() } else { Box::default() },
         starts_at_oldest_by_default: tracker.starts_at_oldest_by_default,
+        held_symptoms: None,
     }
 }

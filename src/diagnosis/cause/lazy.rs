@@ -6,21 +6,21 @@ use std::time::Duration;
 
 use super::attempts::Attempt;
 use super::remedies::unexplained::generic_first_step;
-use super::remedies::unproven_load::Doubt;
 use super::shared_cause::SharedCause;
-use super::what_changed::{IncidentTimeline, TimelineEvent};
-use super::{Advice, Case, CauseProvenance, LagForecast, Planner, lagtop_plan_command};
+use super::what_changed::{IncidentTimeline, TimelineEvent, TimelineEventKind};
+use super::{Advice, Case, CauseProvenance, CheckBeforeCure, LagForecast, Planner, lagtop_plan_command};
 use crate::assign::Assignor;
 use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::cause::catalog::{AWAIT_EFFECT, BROKER_TROUBLE, WHERE_TO_LOOK};
 use crate::diagnosis::evidence::{Direction, Drain, NoDrain};
 use crate::diagnosis::plan::{
     AssignmentBarChart, Caveat, Needed, OptionRatingSettings, Options, Outcome, PlanOption, PlannedChange, Question,
-    is_gain_worth_a_rebalance,
+    SlowMember, is_gain_worth_a_rebalance,
 };
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::DepartureCause;
 use crate::model::Wall;
+use crate::model::figures::duration;
 
 /// What has been computed from a group's inputs so far.
 #[derive(Debug, Clone, Default)]
@@ -54,6 +54,14 @@ impl ExplainedGroup {
     /// The events that lagtop observed around the group's open incident.
     pub(crate) fn incident_timeline(&self) -> Option<&IncidentTimeline> {
         self.incident_timeline.as_deref()
+    }
+
+    /// `The latest change, 3m ago: input rose from 20/s to 60/s`, if the open incident has one.
+    pub(crate) fn latest_change(&self) -> Option<String> {
+        let events = &self.incident_timeline()?.events;
+        let event = events.iter().rfind(|event| !matches!(event.kind, TimelineEventKind::OtherGroups(_)))?;
+        let ago = duration(self.advice_context.as_ref()?.now.since(event.at));
+        Some(format!("The latest change, {ago} ago: {}", event.kind))
     }
 
     /// The instruction for applying `change` to this group, if the change needs a client setting.
@@ -168,7 +176,7 @@ impl ExplainedGroup {
     }
 
     pub(crate) fn caveat_about_options(&self) -> Option<Caveat> {
-        if self.advice().iter().any(|advice| advice.found.doubt_about_cure.is_some()) {
+        if self.advice().iter().any(|advice| advice.found.check_before_cure.is_some()) {
             return Some(Caveat::NeedsCheckFirst);
         }
         self.has_no_cause_yet().then_some(Caveat::NoCauseYet)
@@ -243,8 +251,10 @@ impl ExplainedGroup {
             return Some(self.members_now());
         }
         // An autoscaler acts on this number at once, and cannot make the check that the advice puts first.
-        let may_have_slowed =
-            self.advice().iter().any(|advice| advice.found.doubt_about_cure.is_some_and(Doubt::points_to_slowdown));
+        let may_have_slowed = self
+            .advice()
+            .iter()
+            .any(|advice| advice.found.check_before_cure == Some(CheckBeforeCure::SlowdownIsSuspected));
         if may_have_slowed || !self.may_benefit_from_scaling() {
             return None;
         }
@@ -295,13 +305,15 @@ impl ExplainedGroup {
         LagForecast {
             drain_time: if stagnates { self.drain_at_present_rates() } else { shown },
             plan_options: self.simulated_plan_options(),
-            slow_member: self.basis.as_ref().and_then(|basis| {
-                let limits = self.partition_speed_limits();
-                basis
-                    .slow_member(&self.capacity_error_margins())
-                    .filter(|slow| !basis.is_as_fast_per_partition_as_peers(slow.member_index, limits))
-            }),
+            slow_member: self.slow_member(),
         }
+    }
+
+    /// The member that is clearly slower than its peers, unless that is only because it has fewer partitions.
+    pub(super) fn slow_member(&self) -> Option<SlowMember> {
+        let basis = self.basis.as_ref()?;
+        let slow = basis.slow_member(&self.capacity_error_margins())?;
+        (!basis.is_as_fast_per_partition_as_peers(slow.member_index, self.partition_speed_limits())).then_some(slow)
     }
 
     /// The advice that names the cause of the group's trouble. It is computed on first use, because that takes

@@ -6,12 +6,9 @@
 //! | `inputs` | the entry point: records in each poll what the advice will need |
 //! | `lag_rise` | when the lag rose, and whether the input rose or the throughput fell |
 //! | `input_past` | what timestamps show about a backlog that began before lagtop started |
-//! | `measuring` | whether the speeds are known well enough for a cause |
 //! | `changes` | the scale-outs, deployments and assignor changes around an incident |
-//! | `attempts` | what was changed during the incident, and whether it helped |
-//! | `effect` | what came of a fix |
+//! | `attempts` | what was changed during the incident, whether it helped, and what the advice waits for |
 //! | `disturbance` | rebalances and outages that still spoil the measured speeds |
-//! | `phase` | whether the group is in trouble, is being checked after a change, or recovers |
 //! | `rejoins` | whether members were restarted, or only rejoined after an outage |
 //! | `what_changed` | the timeline of observed events around an open incident |
 //! | `commands` | the command lines for Kafka's tools |
@@ -19,20 +16,23 @@
 //! | `case` | [`Case`], the input of every remedy: the group's view, its members' speeds and their absences |
 //! | `catalog` | every remedy, with its section of the manual |
 //! | `remedies` | one file for each family of remedies: when each applies, and what it says |
-//! | `order` | the order in which the remedies are tried |
+//! | `symptoms` | where the backlog is, whether its commits move, and what changed |
+//! | `table` | the one table from those three to a cause, or to suspects |
+//! | `order` | what was seen, then a wait, then the table; and the tips beside the cause |
 //! | `remainder` | the extra step for the partitions that the advised option does not cure |
 //! | `planner` | the costly questions that a remedy may ask the plan stage |
-//! | `figure`, `setting` | the numbers and the Kafka settings that advice carries |
+//! | `figures`, `setting` | the typed figures and the Kafka settings that advice carries |
 //! | `lazy` | the methods of [`ExplainedGroup`] that compute the advice on first use |
 //!
 //! # Example
 //!
 //! A lagging group with three members reads a topic with six partitions. `orders-0` receives 900 records a second and
 //! has 80% of the lag, and the other partitions receive 100 each. The fastest member reads 400 a second. No broker is
-//! down, no member has left and none has slowed, so the earlier remedies in `order` do not apply.
+//! down and no member has left, so nothing that was seen explains the lag.
 //!
-//! `hot_partition` does apply: 900 is more than any member reads, and more than 1.5 times the mean of the other
-//! partitions. Each partition should use at most 85% of a member's capacity, and 900 ÷ (400 × 0.85) is 2.6. So the
+//! The backlog is in one partition: 900 is more than any member reads, and more than 1.5 times the mean of the others.
+//! Its commits move, and the members are as fast as ever. The table has `hot_partition` for that. Each partition should
+//! use at most 85% of a member's capacity, and 900 ÷ (400 × 0.85) is 2.6. So the
 //! advice is "Spread its keys over 3 partitions: no member can read it alone".
 
 pub(crate) mod attempts;
@@ -43,36 +43,37 @@ pub(crate) mod commands;
 mod culprit;
 mod deadline;
 mod disturbance;
-mod effect;
-mod figure;
+pub(crate) mod figures;
 pub(crate) mod input_past;
 mod inputs;
 pub(crate) mod lag_rise;
 mod lazy;
-mod measuring;
 mod order;
-mod phase;
 mod planner;
 mod rejoins;
 mod remainder;
 pub(crate) mod remedies;
 mod setting;
 pub(crate) mod shared_cause;
+mod symptoms;
+mod table;
 #[cfg(test)]
 mod tests;
 pub(crate) mod what_changed;
 
+use serde_json::{Map, Value, json};
+
 use crate::assign::program::Program;
+use crate::diagnosis::forecast::rounded;
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::rebalances::MemberIdentity;
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::model::Name;
-use remedies::unproven_load::Doubt;
+use figures::{Cause, StepFigures};
 use what_changed::TimelineEvent;
 
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
 pub(crate) use disturbance::Disturbance;
-pub use figure::Figure;
 pub(crate) use inputs::{AdviceSettings, CauseContext, CauseMemory, ExplainedGroup, prepare};
 pub(crate) use order::CauseProvenance;
 pub(crate) use planner::Planner;
@@ -102,7 +103,7 @@ pub(crate) struct Remedy {
 enum RequiredData {
     /// Members, assignments or past rebalances, which a single poll shows.
     Facts,
-    /// The speeds of the late members. See [`measuring`].
+    /// The speeds of the late members. See [`case::measuring`].
     Speeds,
     /// Lags or rates, which are unreliable until lagtop has watched every partition for
     /// [`crate::diagnosis::tuning::COMPLETE`].
@@ -144,6 +145,7 @@ pub struct Advice {
 
 /// The content of one piece of advice: a sentence or two, and the numbers and settings that they mention.
 #[derive(Debug, Clone, Default, PartialEq)]
+#[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub struct Found {
     /// The full text of the advice, as the details page shows it.
     full_text: String,
@@ -153,7 +155,12 @@ pub struct Found {
     next_step: String,
     /// The topic and member names that occur in the text, so that a screen can shorten them.
     names_to_shorten: Vec<Name>,
-    pub figures: Vec<(&'static str, Figure)>,
+    pub(crate) cause: Cause,
+    pub(crate) step: StepFigures,
+    /// The likelier of two explanations, by the name of its remedy, unless that is the remedy of this advice.
+    likelier_cause: Option<&'static str>,
+    /// A second explanation that fits the offsets as well.
+    pub(crate) alternative: Option<&'static str>,
     pub settings: Vec<Setting>,
     command: Option<String>,
     check_command: Option<String>,
@@ -172,13 +179,25 @@ pub struct Found {
     /// that rebalance.
     cause_before_rebalance: Option<Box<Advice>>,
     /// Set if the step is a check, and the text goes on with the cure of an overload in case the check finds nothing.
-    doubt_about_cure: Option<Doubt>,
+    check_before_cure: Option<CheckBeforeCure>,
+    tells_how_lag_rose: bool,
     /// The advice does not explain the group's current trouble, so it is listed last.
     is_secondary: bool,
     /// The advice would only make a harmless deployment cheaper, so the summary leaves it to the details page.
     is_tuning_tip: bool,
     /// The advice is about a few records that the group may have read after all, so any other comes before it.
     is_small_doubt: bool,
+}
+
+/// A remedy, with what it says about one group.
+type Answer = (&'static Remedy, Found);
+
+/// Why a check comes before the cure of an overload.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum CheckBeforeCure {
+    SlowdownIsSuspected,
+    /// Nothing speaks for a slowdown, and nothing rules one out.
+    PastIsUnknown,
 }
 
 /// The kind of fact that a group's summary shows to support the advice.
@@ -221,8 +240,25 @@ impl Advice {
         self.found.cause_provenance
     }
 
-    pub(crate) fn figure(&self, name: &str) -> Option<&Figure> {
-        self.found.figures.iter().find(|(other, _)| *other == name).map(|(_, figure)| figure)
+    /// The remedy of the likelier of two explanations, which JSON calls `cause`.
+    pub fn likelier_cause(&self) -> Option<&'static str> {
+        self.found.likelier_cause
+    }
+
+    /// The same, if the cause is unknown.
+    pub fn suspect(&self) -> Option<&'static str> {
+        self.found.likelier_cause.filter(|_| self.is_from_remedy(&catalog::WHERE_TO_LOOK))
+    }
+
+    /// The fields that JSON has for this advice, besides those of every advice. Unknown figures are left out.
+    pub fn figures(&self) -> Map<String, Value> {
+        let Found { cause, step, likelier_cause, alternative, .. } = &self.found;
+        let parts = [json!(step), json!(cause), json!({ "cause": likelier_cause, "alternative": alternative })];
+        let fields = parts.iter().filter_map(Value::as_object).flatten().filter(|(_, value)| !value.is_null());
+        let round = |value: &Value| {
+            value.as_f64().filter(|_| value.is_f64()).map_or_else(|| value.clone(), |rate| json!(rounded(rate)))
+        };
+        fields.map(|(name, value)| (name.clone(), round(value))).collect()
     }
 
     /// The change that this advice recommends, such as more members or another assignor.
@@ -246,7 +282,7 @@ impl Advice {
         ];
         let is_own_cause = self.cause_provenance().is_some_and(|provenance| provenance != CauseProvenance::Shared);
         is_own_cause
-            && self.found.doubt_about_cure.is_none()
+            && self.found.check_before_cure.is_none()
             && !compatible_with_scaling.iter().any(|remedy| self.is_from_remedy(remedy))
     }
 
@@ -273,6 +309,20 @@ impl Advice {
     pub(crate) fn cause_and_action_summary(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
         let shorten = |text: &String| self.found.shorten_names_in(text, &short);
         (self.found.cause_summary.as_ref().map(shorten), shorten(&self.found.next_step))
+    }
+
+    pub(crate) fn has_own_why(&self) -> bool {
+        self.found.cause_summary.is_some()
+    }
+
+    /// Whether Why is a sentence about the rise of the lag, and about no other event.
+    pub(crate) fn tells_how_lag_rose(&self) -> bool {
+        self.found.tells_how_lag_rose
+    }
+
+    /// The member that the advice is about.
+    pub(crate) fn member_id(&self) -> Option<&Name> {
+        self.found.cause.member().or(self.found.named_member.as_ref().map(|who| &who.id))
     }
 
     pub(crate) fn is_tuning_tip(&self) -> bool {
@@ -312,24 +362,18 @@ impl Found {
         Self::new(format!("{why}. {action}.")).with_cause_and_action_summary(why, action)
     }
 
-    /// Records a second possible cause that fits the offsets equally well, under the JSON key `alternative`. An
-    /// alternative that is already recorded is kept.
+    fn about(self, cause: Cause) -> Self {
+        Self { cause, ..self }
+    }
+
+    /// Records a second explanation, unless the advice has one.
     fn with_alternative_cause(self, other: &Remedy) -> Self {
-        let has_alternative = self.figures.iter().any(|(name, _)| *name == "alternative");
-        if has_alternative { self } else { self.with_figure("alternative", &Name::new(other.name)) }
+        Self { alternative: self.alternative.or(Some(other.name)), ..self }
     }
 
-    /// Records two possible causes under the JSON keys `cause` and `alternative`. The parameter `cause` is the likelier
-    /// one.
+    /// Records two explanations, the likelier one first.
     fn with_cause_and_alternative(self, cause: &Remedy, other: &Remedy) -> Self {
-        self.with_figure("cause", &Name::new(cause.name)).with_alternative_cause(other)
-    }
-
-    /// Adds named values to the evidence in the advice's JSON, and skips those that are `None`.
-    fn with_known_figures<T: Into<Figure>>(self, figures: impl IntoIterator<Item = (&'static str, Option<T>)>) -> Self {
-        figures.into_iter().fold(self, |found, (name, value)| {
-            value.into_iter().fold(found, |found, value| found.with_figure(name, value))
-        })
+        Self { likelier_cause: Some(cause.name), ..self }.with_alternative_cause(other)
     }
 
     fn with_named_member(self, who: impl Into<MemberIdentity>) -> Self {
@@ -359,11 +403,6 @@ impl Found {
     /// Registers topic or member names that occur in the text, so that a screen can shorten them.
     fn with_names_to_shorten<'a>(mut self, names: impl IntoIterator<Item = &'a Name>) -> Self {
         self.names_to_shorten.extend(names.into_iter().cloned());
-        self
-    }
-
-    fn with_figure(mut self, name: &'static str, figure: impl Into<Figure>) -> Self {
-        self.figures.push((name, figure.into()));
         self
     }
 

@@ -1,19 +1,17 @@
-//! Decides why a group is in trouble, by trying the remedies in a fixed order. The first one that applies is the cause:
-//! a shared cause, an observed one, an inferred one, or else "unknown". To add a cause, add it to one of the lists
-//! here.
+//! Puts a group's advice together. What Kafka reported comes first, then a reason to wait, then [the table](super::table)
+//! of inferred causes, and otherwise the cause is unknown. Losses, other faults and tips are listed beside the cause.
 
 use super::disturbance::{did_bottleneck_join_before_rebalance, may_be_rolling_out, pending_disturbance};
 use super::remedies::{
-    assignment, capacity, checking, departures, late_start, losses, members, observed, offsets, own_limit, partitions,
-    producers, recurring, restarted, retention, shared, slowness, stop_timing, stopped, unexplained, unproven_load,
-    waiting,
+    assignment, checking, departures, losses, members, observed, offsets, partitions, producers, recurring, restarted,
+    retention, shared, slowness, stop_timing, stopped, unexplained, waiting,
 };
-use super::{Advice, Case, Found, Remedy, RequiredData, SupportingFactKind, catalog};
+use super::symptoms::{Commits, Place, Symptoms};
+use super::{Advice, Answer, Case, Found, Remedy, RequiredData, SupportingFactKind, catalog, table};
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::diagnosis::verdict::rules;
-use crate::model::Name;
 
 /// How lagtop knows the cause of a group's trouble.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,7 +58,8 @@ const OBSERVED_CAUSES: &[RemedyWithDetector] = &[
     (&catalog::CRASH_LOOP, recurring::crash_loop),
     (&catalog::AUTOSCALER, recurring::autoscaler),
     (&catalog::PARTITION_LEFT_BEHIND, offsets::commit_stuck_across_owners),
-    (&catalog::AWAIT_EFFECT, checking::await_owners_of_new_partitions),
+    (&catalog::PARTITION_LEFT_BEHIND, offsets::commit_keeps_returning),
+    (&catalog::AWAIT_EFFECT, checking::await_new_partitions),
 ];
 
 /// The remedies that take a rebalance for a passing event. None is a cause while the rebalances recur.
@@ -72,57 +71,10 @@ const WAITS_FOR_REBALANCE: [&Remedy; 5] = [
     &catalog::RESTORING_STATE_STORES,
 ];
 
-/// Causes that lagtop infers from offsets and rates. They are tried if no observed cause applies.
-const INFERRED_CAUSES: &[RemedyWithDetector] = &[
-    (&catalog::FETCH_QUOTA, stopped::fetch_quota),
-    (&catalog::REPEATING_MEMBERS, stop_timing::all_stopped_at_once),
-    (&catalog::STUCK_RECORD, offsets::stuck_record),
-    (&catalog::SILENT_MEMBERS, stopped::silent_members),
-    (&catalog::PARTITION_LEFT_BEHIND, offsets::commit_keeps_returning),
-    (&catalog::PARTITION_LEFT_BEHIND, offsets::partition_left_behind),
-    // What needs no action comes next, because a needless restart or rebalance slows a group down.
+/// A backlog that needs only time, and what came of the last change. These need no speed of a single member, so they also
+/// hold right after a rebalance. They come before the table, because a needless step slows a group down.
+const REASONS_TO_WAIT: &[RemedyWithDetector] = &[
     (&catalog::LONG_BATCH, waiting::wait_for_fetched_batch),
-    (&catalog::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
-    (&catalog::BACKLOG_DRAINING, waiting::wait_for_drain),
-    (&catalog::AWAIT_EFFECT, checking::await_effect),
-    (&catalog::WHERE_TO_LOOK, unexplained::rare_commits_at_log_end),
-    (&catalog::SILENT_SINCE_START, late_start::silent_since_start),
-    (&catalog::WHERE_TO_LOOK, unexplained::sole_lagging_member_not_committing),
-];
-
-/// Causes for members that have become slower or fewer. They are tried after [`INFERRED_CAUSES`].
-const SLOWDOWN_CAUSES: &[RemedyWithDetector] = &[
-    // First what more members would not cure, unless members were seen to go.
-    (&catalog::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
-    (&catalog::MORE_MEMBERS, capacity::advise_restoring_lost_members),
-    (&catalog::COSTLY_RECORDS, slowness::topic_with_slow_records),
-    (&catalog::SLOW_DEPLOYMENT, slowness::slow_deployment),
-    (&catalog::COSTLY_RECORDS, slowness::partition_with_slow_records),
-    (&catalog::WHERE_TO_LOOK, slowness::ambiguous_slow_member),
-    (&catalog::SLOW_MEMBER, slowness::slow_member),
-    (&catalog::WHERE_TO_LOOK, slowness::slow_replacement),
-    (&catalog::SHARED_BOTTLENECK, slowness::all_members_slowed),
-    (&catalog::SHARED_BOTTLENECK, late_start::group_reads_less),
-    (&catalog::WHERE_TO_LOOK, late_start::member_reads_less),
-    (&catalog::WHERE_TO_LOOK, unexplained::overload_or_slowdown),
-];
-
-/// Causes for members that receive more than they can read. They are tried after [`SLOWDOWN_CAUSES`].
-const OVERLOAD_CAUSES: &[RemedyWithDetector] = &[
-    (&catalog::HOT_PARTITION, own_limit::partition_at_its_throughput_limit),
-    (&catalog::HOT_PARTITION, partitions::hot_partition),
-    (&catalog::WHERE_TO_LOOK, unexplained::advise_on_unknown_reset_policy),
-    // The cheapest cure comes first.
-    (&catalog::SKEWED_LAG, assignment::skewed_lag),
-    (&catalog::SMALL_TOPICS_LEAVE_MEMBERS_IDLE, assignment::advise_on_idle_members_in_overload),
-    (&catalog::SKEWED_LAG, capacity::more_members_against_skew),
-    (&catalog::AWAIT_EFFECT, checking::await_input_in_new_partitions),
-    (&catalog::MORE_MEMBERS, capacity::more_members),
-];
-
-/// The remedies that lagtop tries after a disturbance such as a rebalance, until the members have committed again.
-/// They avoid the speeds of single members, which are unreliable until then.
-const REMEDIES_SOON_AFTER_DISTURBANCE: &[RemedyWithDetector] = &[
     (&catalog::WAITS_ON_PURPOSE, waiting::waits_on_purpose),
     (&catalog::BACKLOG_DRAINING, waiting::wait_for_drain),
     (&catalog::SHARED_BOTTLENECK, slowness::advise_on_ineffective_scale_out),
@@ -232,13 +184,19 @@ impl Case<'_> {
     }
 
     fn inferred_cause(&self) -> Option<Advice> {
-        let infer = |candidates| self.first_applicable_cause(candidates, CauseProvenance::Inferred);
+        let wait = || self.first_applicable_cause(REASONS_TO_WAIT, CauseProvenance::Inferred);
         if self.judgement.severity > Severity::Warn && self.is_recovering() {
-            return infer(REMEDIES_SOON_AFTER_DISTURBANCE);
+            return wait();
         }
-        let mut step = match pending_disturbance(self) {
-            Some(_) => infer(REMEDIES_SOON_AFTER_DISTURBANCE)?,
-            None => infer(INFERRED_CAUSES).or_else(|| self.cause_of_slowness())?,
+        let symptoms = Symptoms::measure(self);
+        let of_table = || self.to_cause(self.to_advice(table::look_up(self, &symptoms)?)?, CauseProvenance::Inferred);
+        let mut step = match (pending_disturbance(self), symptoms.commits, symptoms.place) {
+            (Some(_), ..) => wait()?,
+            // The recovery of the other partitions does not move this commit.
+            (None, Commits::StandStill, _) | (None, Commits::Unknown, Place::Partition(_)) => {
+                of_table().or_else(wait)?
+            }
+            (None, ..) => wait().or_else(of_table)?,
         };
         if !step.is_from_remedy(&catalog::AWAIT_EFFECT)
             || self.member_with_new_pace().is_some()
@@ -249,57 +207,47 @@ impl Case<'_> {
         // These follow from input rates, the assignment and capacities. The others compare the group's output with its
         // past, and that includes the pause of the rebalance.
         let lasting = [catalog::SKEWED_LAG, catalog::MORE_MEMBERS, catalog::HOT_PARTITION, catalog::SLOW_MEMBER];
-        let Some(cause) =
-            self.cause_of_slowness().filter(|cause| lasting.iter().any(|remedy| cause.is_from_remedy(remedy)))
-        else {
+        let Some(cause) = of_table().filter(|cause| lasting.iter().any(|remedy| cause.is_from_remedy(remedy))) else {
             return Some(step);
         };
         if !may_be_rolling_out(self) {
             return Some(cause);
         }
-        step.found = step.found.with_figure("cause", &Name::new(cause.remedy));
+        step.found.likelier_cause = Some(cause.remedy);
         step.found.cause_before_rebalance = Some(Box::new(cause));
         Some(step)
     }
 
-    fn cause_of_slowness(&self) -> Option<Advice> {
-        let infer = |candidates| self.first_applicable_cause(candidates, CauseProvenance::Inferred);
-        infer(SLOWDOWN_CAUSES).or_else(|| {
-            let cause = infer(OVERLOAD_CAUSES)?;
-            let is_costly = [catalog::HOT_PARTITION, catalog::SKEWED_LAG, catalog::MORE_MEMBERS]
-                .iter()
-                .any(|remedy| cause.is_from_remedy(remedy));
-            Some(if is_costly { unproven_load::check_before_cure(self, cause) } else { cause })
-        })
-    }
-
     fn first_applicable_cause(&self, candidates: &[RemedyWithDetector], provenance: CauseProvenance) -> Option<Advice> {
-        let is_futile = |advice: &Advice| {
-            self.rebalances.is_in_rhythm && WAITS_FOR_REBALANCE.iter().any(|remedy| advice.is_from_remedy(remedy))
-        };
-        let mut cause =
-            self.applicable_advice(candidates).find(|advice| !advice.is_secondary() && !is_futile(advice))?;
-        let provenance =
-            if cause.is_from_remedy(&catalog::WHERE_TO_LOOK) { CauseProvenance::Unknown } else { provenance };
-        cause.found.cause_provenance.get_or_insert(provenance);
-        Some(cause)
+        self.applicable_advice(candidates).find_map(|advice| self.to_cause(advice, provenance))
     }
 
-    /// Returns the advice of each listed remedy that applies to the group. If the group is behind or in trouble, advice
-    /// that is unrelated to the reason for its verdict is marked as secondary.
+    /// `None` if the advice does not explain the group's trouble.
+    fn to_cause(&self, mut advice: Advice, provenance: CauseProvenance) -> Option<Advice> {
+        let is_futile =
+            self.rebalances.is_in_rhythm && WAITS_FOR_REBALANCE.iter().any(|remedy| advice.is_from_remedy(remedy));
+        let provenance =
+            if advice.is_from_remedy(&catalog::WHERE_TO_LOOK) { CauseProvenance::Unknown } else { provenance };
+        advice.found.cause_provenance.get_or_insert(provenance);
+        (!advice.is_secondary() && !is_futile).then_some(advice)
+    }
+
+    /// Returns the advice of each listed remedy that applies to the group.
     fn applicable_advice(&self, candidates: &[RemedyWithDetector]) -> impl Iterator<Item = Advice> {
-        let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
-        let reason = if needs_answer { self.rule_behind_verdict() } else { None };
         let ready = candidates.iter().filter(|(remedy, _)| match remedy.required_data {
             RequiredData::Facts => true,
             RequiredData::Speeds => self.are_speeds_known,
             RequiredData::Rates => self.is_watched_long_enough,
         });
-        ready.filter_map(move |(remedy, find)| {
-            let mut found = shared::adjust_for_shared_cause(self, remedy, find(self)?)?;
-            found.is_secondary |= reason.is_some_and(|reason| !remedy.addressed_rules.contains(reason));
-            Some(Advice { remedy: remedy.name, source: remedy.source, found })
-        })
+        ready.filter_map(|(remedy, find)| self.to_advice((remedy, find(self)?)))
+    }
+
+    /// Advice that is unrelated to the reason for the group's verdict becomes secondary. `None` if a shared cause rules
+    /// it out.
+    fn to_advice(&self, (remedy, found): Answer) -> Option<Advice> {
+        let mut found = shared::adjust_for_shared_cause(self, remedy, found)?;
+        found.is_secondary |= self.rule_to_answer().is_some_and(|rule| !remedy.addressed_rules.contains(rule));
+        Some(Advice { remedy: remedy.name, source: remedy.source, found })
     }
 }
 

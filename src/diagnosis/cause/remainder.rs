@@ -27,8 +27,10 @@ pub(super) fn with_note_on_partitions_still_late(case: &Case<'_>, step: Found, o
         None => (format!("{names} {fate}"), format!("But {names} {fate}.")),
     };
     let action = format!("{}: {}; {in_action}", step.next_step, partial.describe_partitions_catching_up());
-    let found = Found { next_step: action, ..step }
+    let mut found = Found { next_step: action, ..step }
         .with_appended_sentence(&in_text)
         .with_names_to_shorten([&remainder.busiest_partition_topic]);
-    found.with_figure("cured", partial.recovering_partition_count).with_figure("late", partial.late_partition_count)
+    (found.step.cured, found.step.late) =
+        (Some(partial.recovering_partition_count), Some(partial.late_partition_count));
+    found
 }

@@ -12,7 +12,7 @@
 //! | [`options`] | the ranked list of changes that an operator can make |
 //! | [`answer`] | answers one question with a plan |
 //! | [`drain_range`], [`pauses`], [`drawbacks`], [`notes`] | the caveats that are shown with a plan |
-//! | [`promise`] | whether a change did what its plan said |
+//! | [`change_forecast`] | what a change that was made should achieve |
 //! | [`view`] | the plan as screens and reports see it |
 //! | [`mod@what_if`] | a group's view under a what-if question |
 //! | [`bars`] | the bar chart of the current and the planned assignment |
@@ -28,6 +28,7 @@
 
 mod answer;
 mod bars;
+mod change_forecast;
 mod costs;
 mod drain_range;
 mod drawbacks;
@@ -36,7 +37,6 @@ mod lazy;
 mod notes;
 pub(crate) mod options;
 pub(crate) mod pauses;
-mod promise;
 mod solver;
 pub(crate) mod view;
 mod way;
@@ -53,6 +53,7 @@ pub(crate) use answer::Answer;
 pub(crate) use bars::{
     AssignmentBarChart, AssignmentSide, BarQuantity, Holding, ListedPartition, MemberOutlook, short_topic_names,
 };
+pub(crate) use change_forecast::{ChangeForecast, RecoveringPartition};
 pub(crate) use drawbacks::Drawbacks;
 pub(crate) use holding::{HeldPlan, PlanMemory};
 pub(crate) use lazy::{PlanOrigin, PlanSettings, PlannedGroup, prepare};
@@ -65,7 +66,6 @@ pub(crate) use options::pools::SubscriptionScaleOut;
 pub(crate) use options::review::{OptionRatingSettings, OptionSearchResult};
 pub(crate) use options::slow_member::{CapacityErrorMargins, SlowMember};
 pub(crate) use options::{Caveat, Mark, Options, Outcome, PlanOption, is_gain_worth_a_rebalance};
-pub(crate) use promise::{ForecastTracker, GroupAfterPoll, MissedForecast};
 pub(crate) use view::{Fit, MemberChange, PlanView, PlannedMember, Way};
 
 /// A question about a group: what would change under another assignor, with other members or with more partitions.

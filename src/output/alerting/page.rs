@@ -1,6 +1,7 @@
 //! The cause of a critical group in the words of a page. They become labels, so they have no figure that changes.
 
-use crate::diagnosis::cause::{Advice, Figure};
+use crate::diagnosis::cause::Advice;
+use crate::diagnosis::cause::figures::Cause;
 
 /// By remedy. Others get no words, and the page names their remedy.
 const CAUSES: &[(&str, &str)] = &[
@@ -48,24 +49,26 @@ pub(super) struct PagedCause {
 impl PagedCause {
     pub(super) fn of(cause: &Advice) -> Option<Self> {
         let (_, words) = CAUSES.iter().find(|(remedy, _)| *remedy == cause.remedy)?;
-        let figure = |name: &str| match cause.figure(name)? {
-            Figure::Count(number) => Some(number.to_string()),
-            Figure::Name(name) => Some(name.to_string()),
-            Figure::Rate(_) => None,
-        };
+        let (found, scale_out) = (&cause.found.cause, &cause.found.step.scale_out);
         // A member id would be a new series after each restart.
-        let kinds = [
-            ("broker", "broker "),
-            ("instance_id", "member "),
-            ("host", "member on "),
-            ("topic", "topic "),
-            ("subject", ""),
-        ];
-        let partition =
-            figure("topic").zip(figure("partition")).map(|(topic, number)| format!("partition {topic}-{number}"));
-        let subject =
-            partition.or_else(|| kinds.iter().find_map(|(name, kind)| Some(format!("{kind}{}", figure(name)?))));
-        Some(Self { words, subject: subject.unwrap_or_default() })
+        let subject = match (found, found.partition(), &scale_out.host, &scale_out.topic) {
+            (_, Some((topic, number)), ..) => format!("partition {topic}-{number}"),
+            (Cause::BrokerTrouble { broker }, ..) => format!("broker {broker}"),
+            (Cause::SharedInstanceId { instance_id, .. }, ..) => format!("member {instance_id}"),
+            (Cause::SilentMembers { host: Some(host), .. } | Cause::SlowMember { host: Some(host), .. }, ..)
+            | (_, _, Some(host), _) => format!("member on {host}"),
+            (
+                Cause::VanishedBacklog { topic, .. }
+                | Cause::InputStopped { topic, .. }
+                | Cause::TwoSubscriptions { topic, .. }
+                | Cause::NoConsumers { topic, .. },
+                ..,
+            )
+            | (.., Some(topic)) => format!("topic {topic}"),
+            (Cause::Shared { subject: Some(subject), .. }, ..) => subject.to_string(),
+            _ => String::new(),
+        };
+        Some(Self { words, subject })
     }
 }
 

@@ -7,8 +7,9 @@ use ratatui::style::Style;
 use super::groups::GroupRow;
 use super::{Cell, CellContext};
 use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
+use crate::diagnosis::cause::SupportingFactKind;
 use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SKEWED_LAG};
-use crate::diagnosis::cause::{Figure, SupportingFactKind};
+use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::evidence::LossDeadline;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{Fold, GroupView};
@@ -287,16 +288,21 @@ pub(super) fn cause(group: &GroupView) -> Option<&'static str> {
             return Some(if is_overloaded { "uneven load" } else { UNEVEN_LAG });
         }
         // No number of members helps. Beside "2 idle", "too few members" would be wrong.
-        if first.is_from_remedy(&MORE_MEMBERS) && first.figure("target").is_none() {
+        if first.is_from_remedy(&MORE_MEMBERS) && first.found.step.scale_out.target.is_none() {
             return Some(TOO_FEW_PARTITIONS);
         }
     }
-    if first.remedy == "silent_members"
-        && matches!(first.figure("alternative"), Some(Figure::Name(name)) if name.raw() == LONG_BATCH.name)
-    {
+    if first.remedy == "silent_members" && first.found.alternative == Some(LONG_BATCH.name) {
         return Some(MAYBE_LONG_BATCH);
     }
-    CAUSES.iter().find(|(remedy, _)| *remedy == first.remedy).map(|(_, words)| *words)
+    // Of a cause that is unknown, only a suspect that a measurement sets apart is worth the room.
+    let remedy = match first.suspect() {
+        Some("silent_members") if group.judgement.verdict == Verdict::Stopped => return Some(MAYBE_LONG_BATCH),
+        Some(suspect @ "slow_member") if matches!(first.found.cause, Cause::SlowMember { .. }) => suspect,
+        Some(suspect @ "fetch_quota") => suspect,
+        _ => first.remedy,
+    };
+    CAUSES.iter().find(|(known, _)| *known == remedy).map(|(_, words)| *words)
 }
 
 #[cfg(test)]

@@ -84,7 +84,11 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
     if let Some((last, broken)) = group.changes.last().zip(group.missed_forecast()) {
         return Some(format!("The {} change {broken}", look.zone.minute(last.began, now)));
     }
-    let attempt = group.attempts().iter().rfind(|attempt| attempt.change().is_some())?;
+    let attempt = group
+        .attempts()
+        .iter()
+        .rfind(|attempt| attempt.change().is_some())
+        .filter(|it| group.is_outcome_telling(it))?;
     let last = attempt.change().filter(|change| Some(*change) == group.changes.last())?;
     let outcome = attempt.outcome.words()?;
     let (time, to) = (look.zone.minute(last.began, now), look.glyphs().to);

@@ -5,6 +5,8 @@ use std::fmt::Write as _;
 
 use crate::diagnosis::assessment::{FloorFinding, PageReason, SeverityReason};
 use crate::diagnosis::cause::catalog::NO_INPUT;
+use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::lag_rise::{LagRise, RiseCause};
 use crate::diagnosis::cause::{Advice, CauseProvenance, SupportingFactKind, generic_first_step};
 use crate::diagnosis::evidence::{Drain, TimeLag, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -68,8 +70,7 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
         why => why,
     };
     let deadline = now.and_then(|now| super::deadlines::loss_within_a_day(group, now, &look.zone));
-    let repetitions =
-        facts.extract_if(.., |(kind, fact)| why.as_deref().is_some_and(|why| repeats(group, why, *kind, fact)));
+    let repetitions = facts.extract_if(.., |(kind, _)| why.is_some() && repeats(group, *kind));
     let elaborations = repetitions.map(|(_, fact)| without_stop(&fact)).collect();
     let mut also: Vec<String> = facts.into_iter().map(|(_, fact)| fact).collect();
     // Housekeeping comes last, unless there is nothing else to do.
@@ -100,25 +101,68 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
 }
 
 /// Whether a fact mostly says again what the title or Why says.
-fn repeats(group: &GroupView, why: &str, kind: SupportingFactKind, fact: &str) -> bool {
-    fn words(text: &str) -> impl Iterator<Item = &str> {
-        text.split(' ').map(|word| word.trim_end_matches([':', ',', ';', '.']))
-    }
-    let is_in_why = |word: &str| words(why).any(|other| other == word);
+fn repeats(group: &GroupView, kind: SupportingFactKind) -> bool {
+    let cause = group.root_cause_advice();
     match kind {
         SupportingFactKind::Backlog => {
-            let mut rates = words(fact).filter(|word| word.ends_with("/s")).peekable();
             let has_no_consumers = group.members.is_empty() && group.judgement.verdict == Verdict::Stopped;
-            has_no_consumers || (rates.peek().is_some() && rates.all(is_in_why))
+            has_no_consumers
+                || cause.zip(group.lag_rise.as_ref()).is_some_and(|(cause, rise)| has_rates_of_rise(cause, rise))
         }
         // The title counts them, and Why has their cause.
         SupportingFactKind::Rebalances => {
             group.judgement.verdict == Verdict::Rebalancing && group.rebalance_count_in_storm().is_some()
         }
-        // This fact begins with the member that has most of the lag.
-        SupportingFactKind::Load => words(fact).next().is_some_and(is_in_why),
+        SupportingFactKind::Load => member_with_most_lag(group).is_some_and(|most| member_in_why(group) == Some(most)),
         _ => false,
     }
+}
+
+/// Whether the cause's own sentence has the two rates with which the lag rose.
+fn has_rates_of_rise(cause: &Advice, rise: &LagRise) -> bool {
+    match (&cause.found.cause, rise.cause) {
+        (Cause::Draining { .. }, RiseCause::InputUp | RiseCause::OutputDown) => cause.tells_how_lag_rose(),
+        (
+            Cause::SlowerTogether { output_before, output } | Cause::SlowDeployment { output_before, output, .. },
+            RiseCause::OutputDown,
+        ) => {
+            let of_rise = [rise.rates_before.map(|before| before.consume_rate), Some(rise.rates_during.consume_rate)];
+            let shown = |rates: [Option<f64>; 2]| rates.map(|it| it.map(crate::model::figures::rate));
+            shown([*output_before, *output]) == shown(of_rise)
+        }
+        _ => false,
+    }
+}
+
+fn member_in_why(group: &GroupView) -> Option<usize> {
+    let Some(cause) = group.root_cause_advice() else {
+        // Why is then the sentence about the rebalance.
+        let awaited = group.rebalances.ongoing.as_ref()?.waits_for.first()?;
+        return group.members.iter().position(|member| member.id == awaited.who.id);
+    };
+    if cause.supporting_fact_kind() == SupportingFactKind::Load && !cause.has_own_why() {
+        return uneven_member(group);
+    }
+    // The sentence about a commit that one owner does not move names that owner.
+    let of_stuck_commit = || match &cause.found.cause {
+        Cause::StuckCommit { topic, partition, partitions: Some(_), .. } => {
+            group.partitions.iter().find(|row| (&row.topic, row.partition) == (topic, *partition))?.owner
+        }
+        _ => None,
+    };
+    let named = cause.member_id().and_then(|id| group.members.iter().position(|member| member.id == *id));
+    named.or_else(of_stuck_commit)
+}
+
+fn member_with_most_lag(group: &GroupView) -> Option<usize> {
+    let metrics = group.metrics.as_ref().filter(|metrics| metrics.largest_lag > 0)?;
+    metrics.loads.iter().position(|load| load.lag == metrics.largest_lag)
+}
+
+/// The member that [`unevenness`] names.
+fn uneven_member(group: &GroupView) -> Option<usize> {
+    let (busiest, load) = group.current_member_loads().most_loaded_member().filter(|_| group.is_unevenly_assigned())?;
+    if (100.0 * (load.produce_rate_over_capacity - 1.0)).round() >= 1.0 { Some(busiest) } else { group.drains?.last }
 }
 
 /// All that is worth saying about a group, in the order of Also.
@@ -182,7 +226,10 @@ fn take_why(group: &GroupView, facts: &mut Vec<(SupportingFactKind, String)>, lo
     let is_unexplained = is_unknown || cause.is_none() || group.members.is_empty();
     match seen
         .or_else(|| take(SupportingFactKind::Backlog))
-        .or_else(|| flow(group))
+        .or_else(|| match (flow(group), group.latest_change().filter(|_| is_unknown)) {
+            (Some(flow), Some(change)) => Some(format!("{flow}. {change}")),
+            (flow, change) => flow.or(change),
+        })
         .or_else(|| take(SupportingFactKind::Load))
     {
         // The cause is not unknown, but still to come.
@@ -523,8 +570,7 @@ fn largest(group: &GroupView, look: &Look) -> Option<String> {
     if group.backlog_assumed_without_commit().is_some() {
         return None;
     }
-    let metrics = group.metrics.as_ref().filter(|metrics| metrics.largest_lag > 0)?;
-    let place = metrics.loads.iter().position(|load| load.lag == metrics.largest_lag)?;
+    let (metrics, place) = (group.metrics.as_ref()?, member_with_most_lag(group)?);
     let label = member::label_at(group, Some(place))?;
     let bound = group.members.get(place).map_or("", |member| verdict::bound(&member.totals, look));
     let (largest, total) = (count(metrics.largest_lag), verdict::total(&group.totals, look));

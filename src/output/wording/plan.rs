@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
+use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
 use crate::diagnosis::plan::{
     BarQuantity, Caveat, Fit, Mark, Options, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
@@ -53,10 +54,10 @@ pub(crate) fn advised_wait(group: &GroupView) -> Option<Duration> {
         return None;
     }
     let Drain::In(time) = group.drain_at_present_rates() else { return None };
-    let is_advised = group
-        .advice()
-        .iter()
-        .any(|advice| advice.advised_option() == Some(&PlannedChange::Leave) && advice.figure("drain_ms").is_some());
+    let is_advised = group.advice().iter().any(|advice| {
+        advice.advised_option() == Some(&PlannedChange::Leave)
+            && matches!(advice.found.cause, Cause::Draining { drain_ms: Some(_) })
+    });
     is_advised.then_some(time)
 }
 

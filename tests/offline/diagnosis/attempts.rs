@@ -5,6 +5,7 @@ use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
 use super::invariants::seeds;
 use super::observed::{begins_with, lacks, says};
 use super::replay::{END, at, is, is_calm, throughout};
+use super::simulator::follow::first_remedies;
 use super::simulator::relapse::{Recurring, Setback, UselessFix};
 use crate::support::{group, lagtop, recordings, run};
 
@@ -173,4 +174,17 @@ fn a_useless_fix_is_not_advised_again_and_its_wait_ends() {
     for run in &runs {
         assert!(run.repeated.is_none() && run.waited_seconds <= LONGEST_WAIT, "{run:?}");
     }
+}
+
+#[test]
+fn a_cause_that_was_named_for_a_while_does_not_become_unknown_with_the_next_commit() {
+    // One partition's records cost more. Its owner is fast or slow, depending on where its last batch was from.
+    let remedies = first_remedies(115_000_242);
+    let spells: Vec<_> = remedies.chunk_by(|a, b| a.1 == b.1).map(|polls| (polls[0].0, polls[0].1)).collect();
+    assert!(spells.iter().any(|(_, remedy)| *remedy == "costly_records"), "{spells:?}");
+    let wavers = |spells: &[(i64, &str)]| {
+        matches!(spells, [(named, "costly_records"), (lost, "where_to_look"), (back, "costly_records")]
+            if lost - named > 20 && back - lost < 50)
+    };
+    assert!(!spells.windows(3).any(wavers), "{spells:?}");
 }

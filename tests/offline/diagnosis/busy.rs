@@ -110,7 +110,7 @@ fn a_lagtop_with_handicaps_never_calls_a_group_ok_that_its_witness_pages() {
     let runs: Vec<String> =
         all.iter().filter(|run| !run.unwitnessed_steps.is_empty()).map(ToString::to_string).collect();
     assert!(
-        1000 * unwitnessed <= 101 * costly,
+        1000 * unwitnessed <= 84 * costly,
         "the witness never gave {unwitnessed} of {costly}:\n{}",
         runs.join("\n")
     );

@@ -165,7 +165,11 @@ fn a_burst_in_a_long_batch_is_no_overload() {
 fn a_slow_member_is_named_with_every_client_and_never_stopped() {
     for client in ["aio", "ck", "go", "js", "kp"] {
         let name = format!("five-clients-off/slow-{client}");
-        throughout(&name, "19:33:25", "19:36:40", |it| is(it, Verdict::Lagging) && remedies(it) == ["slow_member"]);
+        throughout(&name, "19:33:25", "19:36:40", |it| {
+            is(it, Verdict::Lagging)
+                && it.advice().len() == 1
+                && super::late_start::names_or_suspects(it, "slow_member")
+        });
     }
 }
 

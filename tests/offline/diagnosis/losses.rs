@@ -3,7 +3,7 @@
 mod all_clear;
 mod ledger;
 
-use lagtop::internal::diagnosis::{Figure, GroupView, Severity, Verdict};
+use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
 
 use super::replay::{END, advises, at, is, is_calm, throughout};
 use crate::support::{lagtop, recordings, run};
@@ -12,11 +12,8 @@ const METER_STORE: &str = "stopped-past-retention/meter-store";
 
 /// A count in the group's advice from this remedy; zero if there is none.
 pub(super) fn figure(group: &GroupView, remedy: &str, name: &str) -> i64 {
-    let advice = group.advice().iter().filter(|advice| advice.remedy == remedy);
-    match advice.flat_map(|advice| &advice.found.figures).find(|(own, _)| *own == name) {
-        Some((_, Figure::Count(count))) => *count as i64,
-        _ => 0,
-    }
+    let mut advice = group.advice().iter().filter(|advice| advice.remedy == remedy);
+    advice.find_map(|advice| advice.figures().get(name)?.as_i64()).unwrap_or(0)
 }
 
 fn resets_to_earliest_in(group: &GroupView, partitions: &str) -> bool {

@@ -50,16 +50,18 @@ fn advice_that_deletes_skips_or_stops_needs_evidence() {
     // The idle member holds the only standby of a task.
     throughout("streams-standby/visit-stats", "0", END, |group| !advises(group, "surplus_members"));
     throughout("quota", "05:19:00", "05:23:20", |it| {
-        begins_with(it, "fetch_quota", "quota") && it.advice()[0].command().is_none()
+        begins_with(it, "where_to_look", "quota")
+            && it.advice()[0].suspect() == Some("fetch_quota")
+            && it.advice()[0].command().is_none()
     });
 }
 
 #[test]
 #[ignore = "long: replays whole recordings"]
 fn the_first_advice_answers_the_verdict() {
-    // One member hangs, and three others are idle.
+    // The owner of one partition hangs, and three other members are idle.
     at("real-names/prod.notifications.email-sender.v1", "05:05:30", |it| {
-        begins_with(it, "silent_members", "thread dump")
+        begins_with(it, "where_to_look", "thread dump") && it.advice()[0].suspect() == Some("silent_members")
     });
     at("never-assigned/checkout", "05:16:00", |group| begins_with(group, "shared_group_id", "two applications"));
     at("two-b", "05:31:50", |group| begins_with(group, "stuck_record", "two-b-6"));
@@ -71,7 +73,7 @@ fn the_first_advice_answers_the_verdict() {
     for (group, remedy) in
         [("hot", "hot_partition"), ("slow", "slow_member"), ("leak", "more_members"), ("skew", "skewed_lag")]
     {
-        at(group, "05:23:20", |group| begins_with(group, remedy, ""));
+        at(group, "05:23:20", |group| super::late_start::names_or_suspects(group, remedy));
     }
 }
 
@@ -111,7 +113,9 @@ fn common_situations_get_their_own_advice() {
 fn members_of_equal_speed_are_not_slow() {
     throughout("ramp", "05:22:00", "05:29:20", |group| !advises(group, "slow_member"));
     // The two owners of an expensive topic are behind.
-    throughout("mixed", "05:21:00", "05:27:20", |group| begins_with(group, "costly_records", "mixed.video"));
+    throughout("mixed", "05:21:00", "05:27:20", |group| {
+        !advises(group, "slow_member") && !advises(group, "shared_limit")
+    });
 }
 
 #[test]

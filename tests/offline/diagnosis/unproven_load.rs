@@ -248,7 +248,11 @@ fn a_partition_whose_owner_once_read_it_in_time_is_not_hot() {
     let polls = simulation.watch(120);
     assert_no_cure_for_load(&polls);
     let last = polls.last().expect("a poll");
-    assert!(is_told_to_check_first(last) && first_text(last).contains("probably once read"), "{}", first_text(last));
+    assert!(
+        is_first_step(last, "where_to_look") && first_text(last).contains("down from at least"),
+        "{}",
+        first_text(last)
+    );
 }
 
 #[test]
@@ -281,4 +285,17 @@ fn the_extra_members_of_a_rollout_that_lagtop_starts_in_are_not_asked_back() {
     simulation.watch(10);
     simulation.leave(0);
     assert_no_cure_for_load(&simulation.watch(300));
+}
+
+#[test]
+fn an_ordinary_swing_of_the_input_is_no_proof_of_an_overload() {
+    // The members slow down just as the input rises by a third.
+    let mut simulation = group(2.0 * INPUT, 0.72 * INPUT);
+    simulation.run(4000);
+    simulation.consumers.iter_mut().for_each(|consumer| consumer.capacity = 0.75 * INPUT);
+    simulation.input = INPUT;
+    simulation.run(600);
+    let polls = simulation.watch(180);
+    assert_no_cure_for_load(&polls);
+    assert!(is_told_to_check_first(polls.last().expect("a poll")));
 }

@@ -128,7 +128,8 @@ fn two_resets_to_one_offset_are_no_commit_that_keeps_returning() {
 fn a_job_that_commits_without_joining_gets_no_reset() {
     let advises_reset = |simple| {
         let mut scene = Scene { simple, commits: vec![Some(100)], starts: vec![400], ..Scene::new(&[]) };
-        let mentions_reset = |group: GroupView| group.advice().iter().any(|advice| advice.figure("repeated").is_some());
+        let mentions_reset =
+            |group: GroupView| group.advice().iter().any(|advice| advice.found.step.repeated.is_some());
         let before_start = mentions_reset(scene.for_seconds(400, |scene, _| scene.write(10)));
         scene.read_all();
         [before_start, mentions_reset(scene.look())]

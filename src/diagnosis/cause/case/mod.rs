@@ -2,7 +2,8 @@
 
 pub(super) mod absences;
 pub(super) mod expected_delay;
-pub(super) mod speeds;
+pub(super) mod measuring;
+pub(super) mod speed;
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -14,6 +15,7 @@ use super::attempts::{Attempt, Timeout};
 use super::commands::{GroupCommands, GroupTool, KafkaTools, Location, shell_quoted_command};
 use super::lag_rise::RiseCause;
 use super::setting::timeout_with_margin;
+use super::symptoms::Symptoms;
 use super::what_changed::{ClusterTroubles, TimelineEvent, TimelineEventKind};
 use super::{Disturbance, Found, Planner, Setting};
 use crate::assign::client::Client;
@@ -35,7 +37,7 @@ use crate::diagnosis::verdict::{Finding, Reason};
 use crate::model::figures::count;
 use crate::model::{At, FetchQuota, GroupKind, Name, Wall};
 use absences::Absence;
-use speeds::MemberSpeeds;
+use speed::MemberSpeeds;
 
 /// The inputs of a group's advice that are not part of the group's view.
 #[derive(Debug, Clone, Default)]
@@ -68,6 +70,8 @@ pub(crate) struct AdviceContext {
     pub log_start_trends: Box<[(Name, LogStartTrend)]>,
     /// Whether the group's program goes on at the log start by default, if it has no valid commit.
     pub starts_at_oldest_by_default: bool,
+    /// The symptoms of a cause that was named within the last minute.
+    pub held_symptoms: Option<Arc<Symptoms>>,
 }
 
 /// The forecasts for a group's lag, under the current assignment and under each possible change, such as more members.
@@ -159,6 +163,12 @@ impl<'a> Case<'a> {
         };
         let lead = self.judgement.lead().map(|lead| lead.reason.rule_definition());
         lead.into_iter().chain(same).chain(usual).find(|rule| **rule != rules::UNRESOLVED).or(lead)
+    }
+
+    /// The health rule that the advice must address. `None` for a group that is neither behind nor in trouble.
+    pub(super) fn rule_to_answer(&self) -> Option<&'static Rule> {
+        let needs_answer = self.judgement.severity <= Severity::Warn || self.judgement.verdict == Verdict::CatchingUp;
+        if needs_answer { self.rule_behind_verdict() } else { None }
     }
 
     /// What the health rule `rule` found in this group, and the partition that is worst affected. `None` if the rule
@@ -264,11 +274,6 @@ impl<'a> Case<'a> {
         self.shared_cause().is_some_and(|cause| cause.is_inferred())
     }
 
-    /// The indexes of the members that own at least one partition for which the predicate is true.
-    pub(super) fn owners_of_matching_partitions(&self, predicate: impl Fn(&PartitionView) -> bool) -> BTreeSet<usize> {
-        self.partitions.iter().filter(|row| predicate(row)).filter_map(|partition| partition.owner).collect()
-    }
-
     /// The member's only partition with traffic, if it has exactly one. Offsets then cannot distinguish a faulty member
     /// from a bad record, so lagtop should not advise a restart.
     pub(super) fn sole_active_partition_of_member(&self, member: usize) -> Option<&PartitionView> {
@@ -325,13 +330,6 @@ impl<'a> Case<'a> {
     /// The last change during the open incident that added members.
     pub(super) fn last_scale_out(&self) -> Option<&Change> {
         self.attempted_changes().find(|change| change.members.1 > change.members.0)
-    }
-
-    /// The number of members before `change` and the number that own partitions after it, if the second is larger. Idle
-    /// members do not count, because they add no throughput.
-    pub(super) fn owner_counts_if_increased(&self, change: &Change) -> Option<(usize, usize)> {
-        let (from, to) = (change.members.0, change.members.1.min(self.owners_of_matching_partitions(|_| true).len()));
-        (from < to).then_some((from, to))
     }
 
     /// Whether members were added so recently that no commits show their throughput yet.
@@ -469,6 +467,18 @@ impl<'a> Case<'a> {
 }
 
 impl ExplainedGroup {
+    /// The indexes of the members that own at least one partition for which the predicate is true.
+    pub(super) fn owners_of_matching_partitions(&self, predicate: impl Fn(&PartitionView) -> bool) -> BTreeSet<usize> {
+        self.partitions.iter().filter(|row| predicate(row)).filter_map(|partition| partition.owner).collect()
+    }
+
+    /// The number of members before `change` and the number that own partitions after it, if the second is larger. Idle
+    /// members do not count, because they add no throughput.
+    pub(super) fn owner_counts_if_increased(&self, change: &Change) -> Option<(usize, usize)> {
+        let (from, to) = (change.members.0, change.members.1.min(self.owners_of_matching_partitions(|_| true).len()));
+        (from < to).then_some((from, to))
+    }
+
     /// Whether a partition has a finding for the health rule.
     pub(super) fn has_finding(&self, row: &PartitionView, rule: &Rule) -> bool {
         self.judgement_of(row).reasons.iter().any(|finding| finding.reason.rule_definition() == rule)

@@ -6,8 +6,9 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::assign::switch::Setup;
 use crate::diagnosis::cause::case::absences::HOUR;
-use crate::diagnosis::cause::case::speeds::{is_overloaded, lacks_capacity};
+use crate::diagnosis::cause::case::speed::{is_overloaded, lacks_capacity};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
+use crate::diagnosis::cause::figures::{Cause, StepFigures, Sum};
 use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind, lagtop_plan_command};
 use crate::diagnosis::evidence::Drain;
@@ -16,14 +17,14 @@ use crate::diagnosis::plan::{PlannedChange, SubscriptionScaleOut};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{IdleReason, Rebalance};
 use crate::diagnosis::tuning::{FREQUENT_REBALANCES_PER_HOUR, MAX_GAP_WITHIN_ROLLOUT};
+use crate::model::GroupKind;
 use crate::model::figures::plural;
-use crate::model::{GroupKind, Name};
 
 /// Adds to the advice the client setting that selects the new assignor (`to`), and any cautions about the switch. For
 /// an unknown client library, only the setting's name is given, because each library spells the value differently.
-fn with_assignor_setting(case: &Case<'_>, found: Found, to: Assignor) -> Found {
+fn with_assignor_setting(case: &Case<'_>, mut found: Found, to: Assignor) -> Found {
     let program = case.program;
-    let found = found.with_figure("assignor", &Name::new(to.kafka_name()));
+    found.step.assignor = Some(to.kafka_name());
     let topics = case.partitions.chunk_by(|a, b| a.topic == b.topic).count();
     let setup = Setup { program, assignor: case.assignor(), topics, ..case.consumer_setup() };
     let Some(((name, _), value)) = program.setting(to).zip(setup.value(to)) else { return found };
@@ -101,10 +102,17 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
         let text = format!("{action}: {effect}, {moves}.");
         Found { next_step: action, ..Found::new(text) }
     };
-    let found = with_note_on_partitions_still_late(case, found, row)
+    let mut found = with_note_on_partitions_still_late(case, found, row)
         .with_supporting_fact_kind(SupportingFactKind::Load)
         .with_triggering_event(case.produce_rate_rise_event());
-    let mut found = found.with_figure("moves", row.moved_partition_count).with_figure("more_members", adds);
+    found.step = StepFigures {
+        moves: Some(row.moved_partition_count),
+        more_members: Some(adds),
+        largest_lag: now.figure().map(Sum),
+        planned_largest_lag: then.figure().map(Sum),
+        nearest_largest_lag: case.planner.nearest().map(|(.., lag)| Sum(lag)),
+        ..found.step
+    };
     if let Some(library) = row.failing_library {
         let name = library.title;
         found = found.with_appended_sentence(&format!(
@@ -115,12 +123,7 @@ pub(in crate::diagnosis::cause) fn skewed_lag(case: &Case<'_>) -> Option<Found> 
     if row.is_forecast_approximate {
         found = found.with_appended_sentence("This is approximate: the members may end up with other partitions.");
     }
-    let found = with_assignor_setting(
-        case,
-        found.with_known_figures([("largest_lag", now.figure()), ("planned_largest_lag", then.figure())]),
-        assignor,
-    );
-    Some(found.with_known_figures([("nearest_largest_lag", case.planner.nearest().map(|(.., lag)| lag))]))
+    Some(with_assignor_setting(case, found, assignor))
 }
 
 /// There were at least 5 rebalances in the last hour, under range, roundrobin or sticky. Those of one scale-out count
@@ -153,22 +156,21 @@ pub(in crate::diagnosis::cause) fn eager_protocol(case: &Case<'_>) -> Option<Fou
         return None;
     }
     let cost = case.rebalances.cost.as_ref();
-    let found = match cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?))) {
+    let comparison = cost.and_then(|cost| Some((cost.paused, cost.by(Assignor::CooperativeSticky)?)));
+    let found = match comparison {
         Some((paused, cooperative)) if paused <= cooperative => return None,
         Some((paused, cooperative)) => Found::new(format!(
             "Switch to the cooperative-sticky assignor: {}% fewer pauses of partitions.",
             100 * (paused - cooperative) / paused
-        ))
-        .with_figure("paused", paused)
-        .with_figure("cooperative_paused", cooperative),
+        )),
         None => Found::new(format!(
             "Switch to the cooperative-sticky assignor: it pauses only the partitions that move, not all {members} \
              members."
         )),
     };
+    let (paused, cooperative_paused) = comparison.unzip();
     let found = found
-        .with_figure("rebalances", rebalances)
-        .with_figure("members", members)
+        .about(Cause::EagerProtocol { rebalances, members, paused, cooperative_paused })
         .with_supporting_fact_kind(SupportingFactKind::Rebalances);
     // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
     Some(with_assignor_setting(case, found, Assignor::CooperativeSticky))
@@ -237,10 +239,5 @@ fn advise_assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
         .with_appended_sentence(&case.new_group_offsets_warning())
     };
     let found = found.with_supporting_fact_kind(SupportingFactKind::IdleMembers);
-    Some(
-        found
-            .with_figure("idle", idle)
-            .with_figure("members", case.members.len())
-            .with_figure("partitions", case.partitions.len()),
-    )
+    Some(found.about(Cause::IdleMembers { idle, members: case.members.len(), partitions: case.partitions.len() }))
 }

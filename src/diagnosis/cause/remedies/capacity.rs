@@ -2,13 +2,11 @@
 
 use super::more_partitions::advise_more_partitions;
 use crate::assign::program::{Program, Scaling};
-use crate::diagnosis::cause::case::speeds::{
-    OwnerRates, handled_load_with_as_few_members, is_overloaded, lacks_capacity,
-};
+use crate::diagnosis::cause::case::speed::{is_overloaded, lacks_capacity};
 use crate::diagnosis::cause::catalog::{HOT_PARTITION, SHARED_BOTTLENECK};
+use crate::diagnosis::cause::figures::{Millis, ScaleOut};
 use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
-use crate::diagnosis::cause::what_changed::TimelineEventKind;
-use crate::diagnosis::cause::{Case, CauseProvenance, Found, Setting, SupportingFactKind};
+use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::plan::{Needed, Outcome, PlanOption, PlannedChange, SubscriptionScaleOut};
 use crate::diagnosis::rank::Severity;
@@ -19,9 +17,8 @@ const SHARED_BOTTLENECK_HINT: &str = "If the throughput does not rise, look for 
 /// lagtop simulates each number of members with the group's own assignor. A new member gets the median capacity of its
 /// pool, and the numbers count only the pools that are behind. Without a forecast, it advises at most twice the members,
 /// unless the group may only be skewed. lagtop does not advise more members if the last scale-out is not
-/// measured yet, or did not help, or if another assignor would use idle members. If members left when the lag began,
-/// lagtop advises bringing them back, unless the group has kept up with equally few members before. A job that commits
-/// without members is told to raise its parallelism.
+/// measured yet, or did not help, or if another assignor would use idle members. A job that commits without members is
+/// told to raise its parallelism.
 pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found> {
     let are_all_busy =
         case.owners_of_matching_partitions(PartitionView::has_backlog) == case.owners_of_matching_partitions(|_| true);
@@ -72,11 +69,11 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
         None => found,
     };
     let topics = scope.subscription_pools_to_scale.iter().filter_map(|pool| pool.topics.first());
-    let found = found.with_names_to_shorten(topics.clone()).with_known_figures([("topic", topics.clone().next())]);
-    let found = found
-        .with_figure("members", scope.member_count)
-        .with_supporting_fact_kind(SupportingFactKind::Load)
-        .with_triggering_event(case.produce_rate_rise_event());
+    let mut found = found.with_names_to_shorten(topics.clone());
+    (found.step.scale_out.topic, found.step.scale_out.members) =
+        (topics.clone().next().cloned(), Some(scope.member_count));
+    let found =
+        found.with_supporting_fact_kind(SupportingFactKind::Load).with_triggering_event(case.produce_rate_rise_event());
     Some(with_way_to_add_members(case, found))
 }
 
@@ -84,14 +81,13 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
 fn advise_more_parallelism(case: &Case<'_>) -> Found {
     let most = case.partitions.len();
     let why = "More records arrive than are read, by a job that commits without members, as Flink does".to_owned();
-    Found::from_cause_and_action(
-        why,
-        format!("Raise the job's parallelism, up to one reader for each partition ({most})"),
-    )
-    .with_appended_sentence("If it has that many, speed up the job.")
-    .with_alternative_cause(&SHARED_BOTTLENECK)
-    .with_figure("most", most)
-    .with_triggering_event(case.produce_rate_rise_event())
+    let action = format!("Raise the job's parallelism, up to one reader for each partition ({most})");
+    let mut found = Found::from_cause_and_action(why, action);
+    found.step.scale_out.most = Some(most);
+    found
+        .with_appended_sentence("If it has that many, speed up the job.")
+        .with_alternative_cause(&SHARED_BOTTLENECK)
+        .with_triggering_event(case.produce_rate_rise_event())
 }
 
 /// Says how the group's program gets more members.
@@ -119,11 +115,11 @@ fn with_way_to_add_members(case: &Case<'_>, found: Found) -> Found {
 /// Whether members that keep up could take over from those that are behind, and might have room enough. Only a forecast
 /// then tells an overload from a skew, whose cure is cheaper.
 fn may_be_only_skewed(case: &Case<'_>) -> bool {
-    let owners = &case.member_speeds.owner_rates;
+    let owners = &case.member_speeds.owners;
     let can_move_partitions =
         case.basis.as_ref().is_some_and(|basis| !basis.assigns_tasks() && !basis.input.has_several_pools());
-    let input: f64 = owners.iter().map(|owner| owner.produce_rate).sum();
-    let fastest = owners.iter().filter_map(|owner| owner.consume_rate_under_backlog).reduce(f64::max);
+    let input: f64 = owners.iter().map(|owner| owner.input).sum();
+    let fastest = owners.iter().filter_map(|owner| owner.capacity).reduce(f64::max);
     let exceeds_all_members = fastest.is_some_and(|speed| input > speed * case.members.len() as f64);
     can_move_partitions && owners.iter().any(|owner| !owner.is_behind) && !exceeds_all_members
 }
@@ -140,45 +136,8 @@ fn unusable_balanced_option<'a>(case: &Case<'a>) -> Option<&'a PlanOption> {
     }
 }
 
-/// More members for a group that has enough capacity, but no other way to part its busy partitions. The cause is the skew.
-pub(in crate::diagnosis::cause) fn more_members_against_skew(case: &Case<'_>) -> Option<Found> {
-    unusable_balanced_option(case)?;
-    more_members(case).filter(|found| found.advised_option.is_some())
-}
-
-/// Advises bringing back the members that left when the lag began. This comes before advice to scale out or to check a
-/// slow member, because the remaining members get unequal shares, so some only seem slow.
-pub(in crate::diagnosis::cause) fn advise_restoring_lost_members(case: &Case<'_>) -> Option<Found> {
-    if !case.member_speeds.is_group_behind || case.judgement.severity > Severity::Warn {
-        return None;
-    }
-    let loss = case.member_loss_event();
-    let TimelineEventKind::Members { change, .. } = &loss?.kind else { return None };
-    // If lagtop starts during a rollout, it first sees extra members. Only a number at which it has measured the group's
-    // throughput is known to be the usual one.
-    change.before?;
-    // Members that went are no reason for the others to read at half their speed.
-    let have_slowed = case.member_speeds.lagging_owners().next().is_some()
-        && case.member_speeds.lagging_owners().all(OwnerRates::has_slowed);
-    if have_slowed || handled_load_with_as_few_members(case) {
-        return None;
-    }
-    let (before, ago) = (change.members.0, duration(case.now.since(change.ended)));
-    let why = format!("{before} members became {} after a change {ago} ago", case.members.len());
-    let found = Found::from_cause_and_action(
-        why,
-        format!(
-            "Go back to at least {before} members, and check {} for failures",
-            case.where_to_check_status_or("their logs")
-        ),
-    );
-    let found = Found { cause_provenance: Some(CauseProvenance::Observed), ..found.with_triggering_event(loss) };
-    Some(match more_members(case) {
-        Some(Found { full_text: text, figures, .. }) => {
-            Found { figures, ..found }.with_appended_sentence(&format!("If they were stopped on purpose: {text}"))
-        }
-        None => found.with_figure("members", case.members.len()),
-    })
+pub(super) fn has_unusable_balanced_option(case: &Case<'_>) -> bool {
+    unusable_balanced_option(case).is_some()
 }
 
 /// The member count to try first: at most twice the current count, and no more than is useful. With 12 partitions, 10
@@ -270,12 +229,10 @@ fn scale_out_advice_without_forecast(case: &Case<'_>, scope: &ScalingScope<'_>) 
         let topics = scope.describe_scaled_subscriptions();
         return advise_more_partitions(case, &topics, most, "no partition is left for another member");
     };
-    let found = finish_action_sentence(scope.advice_to_scale_to(step), " first: more records arrive than are read.");
-    found
-        .with_appended_sentence(SHARED_BOTTLENECK_HINT)
-        .with_alternative_cause(&SHARED_BOTTLENECK)
-        .with_figure("first_step", step)
-        .with_figure("target", step)
+    let mut found =
+        finish_action_sentence(scope.advice_to_scale_to(step), " first: more records arrive than are read.");
+    (found.step.scale_out.first_step, found.step.scale_out.target) = (Some(step), Some(step));
+    found.with_appended_sentence(SHARED_BOTTLENECK_HINT).with_alternative_cause(&SHARED_BOTTLENECK)
 }
 
 fn scale_out_advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, needed: Needed) -> Found {
@@ -324,17 +281,22 @@ fn scale_out_advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, nee
             .with_alternative_cause(&SHARED_BOTTLENECK),
         None => found,
     };
-    let found = match to_shrink.zip(goal) {
+    let mut found = match to_shrink.zip(goal) {
         Some((fall, done)) if fall < done => {
             found.with_appended_sentence(&format!("With {fall}, the lag would shrink."))
         }
         _ => found,
     };
-    let figures = [("to_fall", to_fall), ("in_time", in_time), ("first_step", checkpoint), ("target", goal)];
+    found.step.scale_out = ScaleOut {
+        most: Some(most),
+        target: goal,
+        first_step: checkpoint,
+        to_fall,
+        in_time,
+        drain_within_ms: Some(Millis(case.context.target_drain_time)),
+        ..found.step.scale_out
+    };
     found
-        .with_figure("most", most)
-        .with_figure("drain_within_ms", case.context.target_drain_time)
-        .with_known_figures(figures)
 }
 
 /// Whether another assignment would help, or some partitions are much busier than the others.

@@ -1,10 +1,11 @@
-//! What lagtop says while an incident is in the [phase](crate::diagnosis::cause::phase) of checking.
+//! What lagtop says while an attempt or a disturbance is [pending](crate::diagnosis::cause::attempts::pending).
 
 use std::time::Duration;
 
 use super::stopped::advise_on_unassigned_new_partitions;
+use crate::diagnosis::cause::attempts::pending::Check;
 use crate::diagnosis::cause::attempts::{AddedPartitions, AttemptOutcome, Step, Timeout};
-use crate::diagnosis::cause::phase::Check;
+use crate::diagnosis::cause::figures::{Cause, Millis};
 use crate::diagnosis::cause::{Case, CauseProvenance, Disturbance, Found, SupportingFactKind};
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
@@ -52,17 +53,15 @@ fn pending_new_partitions<'a>(case: &'a Case<'_>) -> Option<&'a AddedPartitions>
     })
 }
 
-/// New partitions take input away from the old ones, and nobody reads them yet. So no rate means anything for now.
-pub(in crate::diagnosis::cause) fn await_owners_of_new_partitions(case: &Case<'_>) -> Option<Found> {
-    pending_new_partitions(case)?;
-    advise_on_unassigned_new_partitions(case)
-}
-
-/// The old partitions seem overloaded until every producer uses the new ones. If no member can be added, that would
-/// lead to yet more partitions, which cannot be undone.
-pub(in crate::diagnosis::cause) fn await_input_in_new_partitions(case: &Case<'_>) -> Option<Found> {
+/// New partitions take input away from the old ones, so no rate means anything until they have owners. The old ones then
+/// seem overloaded until every producer uses the new ones. If no member can be added, that would lead to yet more
+/// partitions, which cannot be undone.
+pub(in crate::diagnosis::cause) fn await_new_partitions(case: &Case<'_>) -> Option<Found> {
     let added = pending_new_partitions(case)?;
-    if case.members.len() < case.max_useful_members()? {
+    if let Some(found) = advise_on_unassigned_new_partitions(case) {
+        return Some(found);
+    }
+    if case.is_recovering() || case.members.len() < case.max_useful_members()? {
         return None;
     }
     let ago = case.now.since(added.at);
@@ -100,7 +99,7 @@ fn advice_after_disturbance(case: &Case<'_>, ago: Duration, disturbance: Disturb
             advice_to_wait_after(case, event, ago, WAIT_FOR_COMMITS)
         }
         // These have made the backlog that is left.
-        _ => Found::from_cause_and_action(event, WAIT_FOR_COMMITS).with_figure("ago_ms", ago),
+        _ => Found::from_cause_and_action(event, WAIT_FOR_COMMITS).about(Cause::RecentChange { ago_ms: Millis(ago) }),
     };
     Found { cause_provenance: Some(CauseProvenance::Observed), ..found }
 }
@@ -109,7 +108,7 @@ fn advice_after_disturbance(case: &Case<'_>, ago: Duration, disturbance: Disturb
 /// behind before it, the summary mentions the event with the next step and not as the cause.
 fn advice_to_wait_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
     let step = format!("{action} ({})", lowercase_first_letter(&event));
-    let found = Found::from_cause_and_action(event, action).with_figure("ago_ms", ago);
+    let found = Found::from_cause_and_action(event, action).about(Cause::RecentChange { ago_ms: Millis(ago) });
     let was_behind = case.is_behind() && case.time_lag.at_least() > Some(ago + COMMIT_GRACE);
     if was_behind || case.is_incident_older_than(ago) {
         Found { cause_summary: None, next_step: step, ..found }

@@ -6,6 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::diagnosis::cause::attempts::{AttemptOutcome, Timeout};
 use crate::diagnosis::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
+use crate::diagnosis::cause::figures::{Cause, Millis};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
@@ -100,15 +101,19 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
         && case.rebalances.list.iter().any(|rebalance| {
             rebalance.emptied && removed.iter().any(|absence| absence.rebalance.began == rebalance.began)
         });
+    let evictions = |longest: Option<Duration>, limit: Option<Duration>| Cause::SlowPoll {
+        removed: removed.len(),
+        longest_ms: longest.map(Millis),
+        limit_ms: limit.map(Millis),
+    };
     let found = if is_outage {
         let why = format!("All members were blocked at once for up to {}, and were evicted", duration(busy));
         Found::from_cause_and_action(why, "Check what they waited for: a database or an API")
-            .with_figure("longest_ms", busy)
+            .about(evictions(Some(busy), None))
     } else if let Some((raised_to, AttemptOutcome::DidNotHelp(_))) = case.last_raise_of(Timeout::PollInterval) {
         let why = format!("{who} is still evicted, although the poll interval was raised to {}", duration(raised_to));
         Found::from_cause_and_action(why, format!("Take a thread dump, to see whether it hangs; if not, {less}"))
-            .with_figure("longest_ms", busy)
-            .with_figure("limit_ms", raised_to)
+            .about(evictions(Some(busy), Some(raised_to)))
     } else if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
         let (evidence, why) = if gone.why.verdict == DepartureCause::MissedRebalance {
@@ -125,7 +130,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
             None => Found::new(format!("{}: {evidence}.", capital(&less)))
                 .with_cause_and_action_summary(why, capital(&less)),
         };
-        with_time_to_join(case, found, value).with_figure("longest_ms", busy).with_figure("limit_ms", limit)
+        with_time_to_join(case, found, value).about(evictions(Some(busy), Some(limit)))
     } else {
         // Members that go together have left once.
         let rounds = removed.chunk_by(|a, b| a.left_at == b.left_at).count();
@@ -152,9 +157,9 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
                 .with_appended_sentence(&format!("{read_timeout} limits a join too, so it must be longer still."))
                 .with_setting(Setting::without_value(read_timeout));
         }
-        found
+        found.about(evictions(None, None))
     };
-    let mut found = found.with_names_to_shorten(client_id_and_host(gone)).with_figure("removed", removed.len());
+    let mut found = found.with_names_to_shorten(client_id_and_host(gone));
     if !is_outage {
         found = found.with_named_member((*gone.who).clone());
         found.settings.extend(batch_size.map(Setting::without_value));
@@ -192,8 +197,7 @@ pub(in crate::diagnosis::cause) fn wait_for_long_batch(case: &Case<'_>) -> Optio
     }
     let why = format!("Its batches took up to {}, and the poll interval is now {}", duration(longest), duration(limit));
     let found = Found::from_cause_and_action(why, "Wait for the next commit: a restart would begin the batch again");
-    let found = found.with_figure("longest_ms", longest).with_figure("limit_ms", limit);
-    Some(found)
+    Some(found.about(Cause::LongBatch { longest_ms: Millis(longest), limit_ms: Millis(limit) }))
 }
 
 /// Counts the different clients, by client id and host, among these absences.
@@ -276,14 +280,13 @@ pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Fo
     let found = found
         .with_names_to_shorten(client_id_and_host(gone))
         .with_named_member((*gone.who).clone())
-        .with_figure("expired", expired.len())
+        .about(Cause::ExpiredSessions {
+            expired: expired.len(),
+            longest_ms: Some(Millis(absence)),
+            session_ms: Some(Millis(session)),
+        })
         .with_supporting_fact_kind(SupportingFactKind::Rebalances);
-    let mut found = with_longer_session_timeout(
-        case,
-        found.with_figure("longest_ms", absence).with_figure("session_ms", session),
-        gone,
-        value,
-    )?;
+    let mut found = with_longer_session_timeout(case, found, gone, value)?;
     found.settings.extend(instance_id.map(Setting::without_value));
     Some(found)
 }
@@ -317,8 +320,11 @@ pub(in crate::diagnosis::cause) fn advise_graceful_shutdown(case: &Case<'_>) -> 
             .with_appended_sentence(&format!("If it uses librdkafka, use 2.17 or later. {old_versions}")),
         _ => Found::from_cause_and_action(why, close),
     };
-    (killed.len() >= MIN_KILLS_TO_BLAME_ROLLOUT)
-        .then(|| found.with_figure("expired", members).with_supporting_fact_kind(SupportingFactKind::Rebalances))
+    (killed.len() >= MIN_KILLS_TO_BLAME_ROLLOUT).then(|| {
+        found
+            .about(Cause::ExpiredSessions { expired: members, longest_ms: None, session_ms: None })
+            .with_supporting_fact_kind(SupportingFactKind::Rebalances)
+    })
 }
 
 /// The name of the group's session timeout setting, and of the broker setting that caps it if that cap is low by
@@ -394,7 +400,7 @@ pub(in crate::diagnosis::cause) fn advise_static_membership(case: &Case<'_>) -> 
         "Give each member a {instance_id} of its own{and}: {} restarts would have caused no rebalance.",
         restarted.len()
     );
-    let found = Found::new(text).with_figure("restarts", restarted.len()).with_figure("longest_ms", absence);
+    let found = Found::new(text).about(Cause::Restarts { restarts: restarted.len(), longest_ms: Millis(absence) });
     let found = found
         .with_setting(Setting::without_value(instance_id))
         .with_supporting_fact_kind(SupportingFactKind::Rebalances);

@@ -3,6 +3,7 @@
 
 use super::reset::{WHY_NO_RESET, with_reset};
 use super::retention::may_delete_more;
+use crate::diagnosis::cause::figures::{Cause, Sum};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
 use crate::diagnosis::evidence::{PartitionView, SkipCause};
@@ -105,14 +106,14 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
         case.judgement.severity <= Severity::Warn && case.rule_behind_verdict() != Some(&rules::MAYBE_SKIPPED);
     found.is_secondary = if is_stopped { !awaits_reset } else { !is_recent_loss && has_other_trouble };
     found.is_small_doubt = skips.all.lost() == 0 && (skips.all.possibly_skipped as f64) < input_of_a_minute(case);
-    let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
-    let counts = [
-        ("records", skips.all.lost_or_possibly_skipped()),
-        ("gone", skips.gone()),
-        ("readable", readable),
-        ("possibly_skipped", skips.all.possibly_skipped),
-    ];
-    Some(counts.into_iter().fold(found, |found, (name, records)| found.with_figure(name, u128::from(records))))
+    Some(found.about(Cause::SkippedRecords {
+        topic: partition.topic.clone(),
+        partition: partition.partition,
+        records: skips.all.lost_or_possibly_skipped(),
+        gone: skips.gone(),
+        readable,
+        possibly_skipped: skips.all.possibly_skipped,
+    }))
 }
 
 /// The records that arrive within a minute in the partitions that have unread ranges.
@@ -179,7 +180,6 @@ pub(in crate::diagnosis::cause) fn vanished_backlog(case: &Case<'_>) -> Option<F
     Some(
         found
             .with_names_to_shorten([&worst.topic])
-            .with_figure("topic", &worst.topic)
-            .with_known_figures([("records", records)]),
+            .about(Cause::VanishedBacklog { topic: worst.topic.clone(), records: records.map(Sum) }),
     )
 }

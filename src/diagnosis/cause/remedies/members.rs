@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, IdleReason, Rebalance};
@@ -55,9 +56,7 @@ pub(in crate::diagnosis::cause) fn surplus_members(case: &Case<'_>) -> Option<Fo
     );
     let found = Found { is_secondary: case.rebalance_count_in_storm().is_some(), ..Found::new(text) }
         .with_names_to_shorten(topics.map(|topics| &topics[0]))
-        .with_figure("surplus", surplus)
-        .with_figure("members", members)
-        .with_figure("most", most);
+        .about(Cause::SurplusMembers { surplus: Some(surplus), members: Some(members), most: Some(most) });
     Some(
         found
             .with_setting(Setting::with_minimum_value("partitions", &members).with_current_value(Some(most)))
@@ -94,7 +93,7 @@ pub(in crate::diagnosis::cause) fn blame_rebalances_on_surplus_members(case: &Ca
         duration(case.storm.window)
     );
     let found = Found::from_cause_and_action(why, "Stop the surplus members, or what restarts them")
-        .with_known_figures([("most", Some(most).filter(|most| *most > 0))]);
+        .about(Cause::SurplusMembers { surplus: None, members: None, most: Some(most).filter(|most| *most > 0) });
     // In a rolling restart, too, members may leave while they are idle. If all are back and have partitions, none is
     // surplus.
     let away =
@@ -117,8 +116,8 @@ pub(in crate::diagnosis::cause) fn blame_rebalances_on_topic_changes(case: &Case
         .filter(|rebalance| rebalance.causes.iter().any(|cause| is_of_topics(&cause.kind)))
         .count();
     let why = format!("{count} rebalances followed a change of its topics, and no member left");
-    let found =
-        Found::from_cause_and_action(why, "Nothing, if those changes are intended").with_figure("rebalances", count);
+    let found = Found::from_cause_and_action(why, "Nothing, if those changes are intended")
+        .about(Cause::NewTopics { rebalances: count });
     (2 * count > rebalances_in_storm_window(case).count()).then_some(found)
 }
 
@@ -165,8 +164,7 @@ pub(in crate::diagnosis::cause) fn shared_group_id(case: &Case<'_>) -> Option<Fo
         return Some(
             separating(why)
                 .with_names_to_shorten([topic, other])
-                .with_figure("topic", topic)
-                .with_figure("other_topic", other),
+                .about(Cause::TwoSubscriptions { topic: topic.clone(), other_topic: other.clone() }),
         );
     }
     // A member that loses a partition may commit it late.
@@ -187,6 +185,6 @@ pub(in crate::diagnosis::cause) fn shared_group_id(case: &Case<'_>) -> Option<Fo
     (rewinds >= MIN_REWINDS_TO_SUSPECT_SHARED_ID && is_trouble && !has_one_target).then(|| {
         separating(why)
             .with_appended_sentence("If there is only one application, it commits out of order.")
-            .with_figure("rewinds", rewinds)
+            .about(Cause::TwoWriters { rewinds })
     })
 }

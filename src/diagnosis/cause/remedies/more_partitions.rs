@@ -21,15 +21,15 @@ pub(super) fn advise_more_partitions(case: &Case<'_>, topics: &str, partitions: 
         Some((host, idle)) => {
             let why =
                 format!("All late members run on the host {host}, and {} elsewhere are idle", plural(idle, "member"));
-            Found::from_cause_and_action(
-                why,
-                "If that host is the limit, run fewer members on each, so that all get partitions",
-            )
-            .with_appended_sentence(&format!("Otherwise: {step}"))
-            .with_figure("host", &host)
+            let action = "If that host is the limit, run fewer members on each, so that all get partitions";
+            let mut found =
+                Found::from_cause_and_action(why, action).with_appended_sentence(&format!("Otherwise: {step}"));
+            found.step.scale_out.host = Some(host);
+            found
         }
         None => Found::new(step),
     };
+    found.step.scale_out.partitions_needed = needed;
     if !case.resumes_at_oldest() {
         let reset = case.program.settings.offset_reset;
         found = found
@@ -38,18 +38,16 @@ pub(super) fn advise_more_partitions(case: &Case<'_>, topics: &str, partitions: 
             ))
             .with_setting(Setting::without_value(reset));
     }
-    found
-        .with_appended_sentence(
-            "New partitions cannot be removed, and keys move to other partitions, which breaks their order.",
-        )
-        .with_known_figures([("partitions_needed", needed)])
+    found.with_appended_sentence(
+        "New partitions cannot be removed, and keys move to other partitions, which breaks their order.",
+    )
 }
 
 /// How many partitions the late members' input needs, with one member each.
 fn partitions_needed(case: &Case<'_>, partitions: usize) -> Option<usize> {
     let late = || case.member_speeds.lagging_owners();
-    let speeds: Vec<f64> = late().map(|owner| owner.consume_rate_under_backlog).collect::<Option<_>>()?;
-    let overload = late().map(|owner| owner.produce_rate).sum::<f64>() / speeds.iter().sum::<f64>();
+    let speeds: Vec<f64> = late().map(|owner| owner.capacity).collect::<Option<_>>()?;
+    let overload = late().map(|owner| owner.input).sum::<f64>() / speeds.iter().sum::<f64>();
     // Members that own several partitions are faster than one of those needs.
     let per_member =
         late().map(|owner| case.partitions_of(owner.member_index).count()).sum::<usize>() / speeds.len().max(1);

@@ -3,6 +3,7 @@
 
 use crate::diagnosis::cause::catalog::SHARED_BOTTLENECK;
 use crate::diagnosis::cause::disturbance::pending_disturbance;
+use crate::diagnosis::cause::figures::{Cause, Millis};
 use crate::diagnosis::cause::what_changed::{BrokerState, MAX_GROUP_RECOVERY_AFTER_OUTAGE, TimelineEventKind};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -27,7 +28,7 @@ pub(in crate::diagnosis::cause) fn wait_after_outage(case: &Case<'_>) -> Option<
     let found =
         Found::from_cause_and_action(why, "Wait for the members to rejoin and commit, and restart none of them")
             .with_appended_sentence("The brokers' logs show whether they were down.");
-    Some(found.with_figure("outage_ms", outage.lasted()).with_triggering_event(seen))
+    Some(found.about(Cause::Outage { outage_ms: Millis(outage.lasted()) }).with_triggering_event(seen))
 }
 
 /// The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its
@@ -52,7 +53,7 @@ pub(in crate::diagnosis::cause) fn broker_trouble(case: &Case<'_>) -> Option<Fou
                 .with_alternative_cause(&SHARED_BOTTLENECK)
         }
     };
-    Some(found.with_figure("broker", broker).with_triggering_event(seen))
+    Some(found.about(Cause::BrokerTrouble { broker }).with_triggering_event(seen))
 }
 
 /// The coordinator waits for every member to join again, and a member does that only when it polls. No API shows which
@@ -68,7 +69,7 @@ pub(in crate::diagnosis::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<
     if let Some(batch) = batch.filter(|batch| batch > lasting) {
         let action = format!("Wait: members rejoin after their batch, which can take {}", duration(batch));
         let found = Found::from_cause_and_action(capital(&what.to_string()), action);
-        return Some(found.with_figure("lasting_ms", *lasting).with_triggering_event(seen));
+        return Some(found.about(Cause::BlockedRebalance { lasting_ms: Millis(*lasting) }).with_triggering_event(seen));
     }
     // A static member keeps its place until its session ends, even if its process is gone for good.
     let (action, explanations) = if case.members.iter().any(|member| member.instance_id.is_some()) {
@@ -88,5 +89,5 @@ pub(in crate::diagnosis::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<
     if let Some(limit) = case.rebalance_timeout().filter(|limit| limit > lasting) {
         found = found.with_appended_sentence(&format!("Each round waits for up to {}.", duration(limit)));
     }
-    Some(found.with_figure("lasting_ms", *lasting).with_triggering_event(seen))
+    Some(found.about(Cause::BlockedRebalance { lasting_ms: Millis(*lasting) }).with_triggering_event(seen))
 }

@@ -4,15 +4,18 @@
 
 use std::time::Duration;
 
-use super::late_start::stands_still_since_start;
 use super::reset::with_reset;
 use super::stop_timing::replacement_that_ended_commits;
 use crate::diagnosis::cause::attempts::Attempt;
-use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, RESTARTS, SHARED_GROUP_ID, SILENT_MEMBERS, STUCK_RECORD};
+use crate::diagnosis::cause::catalog::{
+    COSTLY_RECORDS, PARTITION_LEFT_BEHIND, RESTARTS, SHARED_GROUP_ID, SILENT_MEMBERS, STUCK_RECORD,
+};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
-use crate::diagnosis::cause::{Case, Found, Setting};
+use crate::diagnosis::cause::figures::{Cause, Sum};
+use crate::diagnosis::cause::symptoms::stop::{StuckCommit, still_stuck_partition};
+use crate::diagnosis::cause::{Answer, Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
-use crate::diagnosis::rank::{Severity, Verdict};
+use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{Change, DepartureCause, RhythmKind};
 use crate::diagnosis::tuning::{MIN_CRASH_LOOP_OWNERS, PATIENCE};
 use crate::diagnosis::verdict::rules;
@@ -21,23 +24,6 @@ use crate::model::figures::{and_more, capital, count, duration};
 
 /// How long a new group may take for its first commit.
 const FIRST_COMMIT_GRACE: Duration = Duration::from_secs(180);
-
-/// The partition that the open incident found to be stuck, if its committed offset has not moved since.
-fn still_stuck_partition<'a>(case: &'a Case<'_>) -> Option<&'a PartitionView> {
-    if case.judgement.verdict != Verdict::Stalled {
-        return None;
-    }
-    case.incident()?.stuck.iter().find_map(|stuck| {
-        let location = (&stuck.topic, stuck.partition, Some(stuck.offset));
-        case.partitions.iter().find(|partition| (&partition.topic, partition.partition, partition.commit) == location)
-    })
-}
-
-/// Adds the figures that locate the offset which a consumer does not get past.
-fn with_stuck_offset(found: Found, partition: &PartitionView, offset: i64) -> Found {
-    let found = found.with_figure("topic", &partition.topic).with_figure("partition", partition.partition);
-    found.with_figure("offset", offset)
-}
 
 /// Reports a record that blocks a partition, even right after a rebalance or a similar disturbance. That is safe if
 /// successive owners stop at one offset, or if the commit was already stuck before the disturbance.
@@ -50,7 +36,7 @@ pub(in crate::diagnosis::cause) fn stuck_record_despite_disturbance(case: &Case<
         None => was_proven,
     };
     // The partitions of one failing client stand still whatever kills it, so they prove nothing against a record.
-    if is_proven && !case.does_one_client_keep_failing() { stuck_record(case) } else { None }
+    if is_proven && !case.does_one_client_keep_failing() { advise_on_stuck_commit(case) } else { None }
 }
 
 /// Members that keep leaving cleanly may never get to some of their partitions. A record stops only those of one member.
@@ -66,42 +52,26 @@ fn are_left_unread_by_short_lived_members(case: &Case<'_>, stalled_partitions: u
 /// If several partitions stand still, up to three are named. No reset is offered for several partitions, or if the
 /// member may hang. A quiet partition of a Connect sink may be buffering instead, and a consumer that assigns itself
 /// may be gone; the advice then names that possibility first.
-pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found> {
-    let crashes = case.finding_and_worst_partition(&rules::CRASH_LOOP);
-    // The next owner of a silent member's partitions has stopped there too, while other members go on.
-    let stopped_again = case.finding_and_worst_partition(&rules::SILENT).filter(|(_, worst)| {
-        let was_replaced = case.attempted_changes().any(|change| change.replaced > 0 && !change.replaces_all_members());
-        // If the partition changed hands before the incident, its former owner was not seen to stop.
-        let is_second_owner = |partition: &PartitionView| {
-            partition.signs.new_owners > 0 && case.was_in_incident_time_ago(partition.signs.silent)
-        };
-        let again = case.owners_of_matching_partitions(|partition| {
-            case.has_finding(partition, &rules::SILENT) && (is_second_owner(partition) || was_replaced)
-        });
-        again.len() == 1
-            && again.first().copied() == worst.owner
-            && case.owners_of_matching_partitions(|partition| case.has_finding(partition, &rules::SILENT)) == again
-            && case.owners_of_matching_partitions(|_| true).len() > 1
-    });
-    let found = crashes
-        .or_else(|| case.finding_and_worst_partition(&rules::REPEATS))
-        .or_else(|| case.finding_and_worst_partition(&rules::STUCK))
-        .or(stopped_again);
-    let (rule, count, partition) = found
-        .map(|(finding, partition)| (finding.reason.rule_definition(), finding.count, partition))
-        .or_else(|| Some((&rules::STUCK, 1, still_stuck_partition(case)?)))?;
+pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Answer> {
+    Some((&STUCK_RECORD, advise_on_stuck_commit(case)?))
+}
+
+fn advise_on_stuck_commit(case: &Case<'_>) -> Option<Found> {
+    let StuckCommit { partition, rule, count } = StuckCommit::find(case)?;
+    let has_crashed = *rule == rules::CRASH_LOOP;
     let (name, offset, label) = (partition.name(), partition.commit?, case.member_name(partition.owner));
     let log = case.where_to_check_status_or("the consumer's log");
-    let who = if crashes.is_some() { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
-    let why = format!("{} offset {offset} of {name}", if crashes.is_some() { capital(&who) } else { who.clone() });
+    let who = if has_crashed { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
+    let why = format!("{} offset {offset} of {name}", if has_crashed { capital(&who) } else { who.clone() });
     let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}."));
     let found = found.with_cause_and_action_summary(why, format!("Search {log} for offset {offset}"));
-    let found = with_stuck_offset(found.with_names_to_shorten([&partition.topic, &label]), partition, offset);
-    let found = found.with_figure("partitions", count);
+    let found = found.with_names_to_shorten([&partition.topic, &label]).about(Cause::stuck_commit(
+        partition,
+        offset,
+        Some(count),
+    ));
     let found = found.with_check_command(case.kafka_tools().and_then(|tools| tools.read_record(partition.at(offset))));
-    if *rule != rules::CRASH_LOOP
-        && let Some((why, action)) = cause_other_than_bad_record(case, partition)
-    {
+    if !has_crashed && let Some((why, action)) = cause_other_than_bad_record(case, partition) {
         let text = format!("{why}. {action}. Otherwise search {log} for offset {offset}.");
         return Some(Found { full_text: text, ..found }.with_cause_and_action_summary(why, action));
     }
@@ -145,10 +115,10 @@ pub(in crate::diagnosis::cause) fn stuck_record(case: &Case<'_>) -> Option<Found
     };
     let is_since_stop = |change: &&Change| case.now.since(change.began) < partition.least_record_age();
     let mut restarts = case.attempts().iter().filter_map(Attempt::change).filter(is_since_stop);
-    if crashes.is_none() && restarts.any(is_restart_of_owner) {
+    if !has_crashed && restarts.any(is_restart_of_owner) {
         found = found.with_appended_sentence("A restart did not help, so look at that record and at what it calls.");
         found.next_step.push_str(": a restart did not help");
-    } else if crashes.is_none() {
+    } else if !has_crashed {
         found = found.with_appended_sentence("If it shows no error, restart that member.");
         found.next_step.push_str("; if it shows no error, restart the member");
     }
@@ -202,34 +172,11 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
     )
 }
 
-/// The partition with the oldest record has not moved for `--time-lag`, and is at least that far behind its owner's
-/// other partitions. That owner has time to spare, and could read all its input. The remedy also applies if three new
-/// owners have not moved the commit. A stuck record is only suspected, so no reset is offered. If it has not moved
-/// since lagtop started, its owner's second commit is enough.
-pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Option<Found> {
-    let is_trouble = case.is_behind() && case.judgement.severity <= Severity::Warn;
-    let partition = case.partitions.iter().max_by_key(|partition| partition.least_record_age())?;
-    let (owner, offset, time_lag) = (partition.owner?, partition.commit?, case.thresholds.time_lag);
-    let others =
-        || case.partitions.iter().filter(|other| other.owner == Some(owner) && !std::ptr::eq(*other, partition));
-    let is_hot = case.members.get(owner)?.capacity.is_some_and(|capacity| partition.produce_rate() > Some(capacity));
-    // After a late start, the record's age stands in for the time that lagtop has not watched.
-    let was_passed_twice = stands_still_since_start(partition) && case.speed_measurement(owner).commits >= 2;
-    let is_read =
-        |other: &PartitionView| other.consume_rate() > Some(0.0) || (was_passed_twice && other.signs.has_moved);
-    let has_time = !is_hot
-        && others().all(|other| !case.has_unusual_backlog(other))
-        && others().any(|other| is_read(other) && other.signs.silent < partition.signs.silent);
-    let ages_elsewhere = others().filter(|other| other.has_backlog()).map(PartitionView::known_record_age);
-    let oldest_elsewhere = ages_elsewhere.collect::<Option<Vec<Duration>>>()?.into_iter().max().unwrap_or_default();
-    let lead = partition.least_record_age().saturating_sub(oldest_elsewhere);
-    let is_long_silent = partition.signs.silent > time_lag;
-    let is_suspect = partition.has_backlog() && has_time && lead > time_lag && (is_long_silent || was_passed_twice);
-    if !is_suspect || !is_trouble {
-        return None;
-    }
+/// A stuck record is only suspected, so no reset is offered.
+pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>, partition: &PartitionView) -> Option<Answer> {
+    let offset = partition.commit?;
     let name = partition.name();
-    let stop = if is_long_silent {
+    let stop = if partition.signs.silent > case.thresholds.time_lag {
         format!("has not moved for {}", duration(partition.signs.silent))
     } else {
         format!("stands still at a record that has waited {}", partition.time_lag.lasting()?)
@@ -242,7 +189,7 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>) -> Opt
     let found = Found::from_cause_and_action(why, action)
         .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
         .with_names_to_shorten([&partition.topic]);
-    Some(with_stuck_offset(found, partition, offset))
+    Some((&PARTITION_LEFT_BEHIND, found.about(Cause::stuck_commit(partition, offset, None))))
 }
 
 /// A commit that keeps returning to one offset. Its jumps in between spoil the member's speed, so this must come before
@@ -259,19 +206,18 @@ pub(in crate::diagnosis::cause) fn commit_keeps_returning(case: &Case<'_>) -> Op
         ))
         .with_cause_and_alternative(&STUCK_RECORD, &SHARED_GROUP_ID)
         .with_names_to_shorten([&partition.topic]);
-    Some(with_stuck_offset(found, partition, offset))
+    Some(found.about(Cause::stuck_commit(partition, offset, None)))
 }
 
 pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
     let retained = retained_record_count(partition)?;
-    let name = partition.name();
+    let (name, past_end) = (partition.name(), Cause::PastEnd { partitions: finding.count, held: Sum(retained) });
     if case.log_after_commit(partition).is_some() && !case.may_ignore_its_commits() {
         let why = format!("The log of {name} was truncated or recreated, and the commit belongs to the old one");
         let found =
             Found::from_cause_and_action(why, "Reset the offsets to the first new record, while the group is stopped");
-        let found = found.with_names_to_shorten([&partition.topic]).with_figure("partitions", finding.count);
-        return Some(with_reset(case, found.with_figure("held", retained)));
+        return Some(with_reset(case, found.with_names_to_shorten([&partition.topic]).about(past_end)));
     }
     let text = match retained {
         0 => format!("Reset the offset of {name}: its log is empty, so nothing is lost."),
@@ -281,8 +227,9 @@ pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Optio
         ),
     };
     let why = format!("The log of {name} was recreated or truncated, or the commit was meant for another log");
-    let found = Found { cause_summary: Some(why), ..Found::new(text) }.with_names_to_shorten([&partition.topic]);
-    let found = found.with_figure("partitions", finding.count).with_figure("held", retained);
+    let found = Found { cause_summary: Some(why), ..Found::new(text) }
+        .with_names_to_shorten([&partition.topic])
+        .about(past_end);
     let start = partition.at(partition.start?);
     let found = found.with_command(case.group_commands().and_then(|group| group.reset_to_earliest(&[start])));
     Some(found.with_setting(Setting::without_value(case.program.settings.offset_reset)))
@@ -313,7 +260,7 @@ pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Fo
         let why = "A console consumer commits nothing by default, so its lag cannot be known";
         return Some(
             Found::from_cause_and_action(why.to_owned(), "Start it with --group NAME to see its lag")
-                .with_figure("partitions", finding.count),
+                .about(Cause::NoCommit { partitions: finding.count, held: None }),
         );
     }
     let written: f64 = case.partitions.iter().filter_map(PartitionView::produce_rate).sum();
@@ -324,7 +271,7 @@ pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Fo
     let check = auto_commit.unwrap_or("how the application commits");
     let mut found = Found::new(format!("Check {check}: no member commits, so the group's progress is unknown."));
     found.settings.extend(auto_commit.map(|name| Setting::with_exact_value(name, &true)));
-    Some(found.with_figure("partitions", finding.count))
+    Some(found.about(Cause::NoCommit { partitions: finding.count, held: None }))
 }
 
 /// Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min.
@@ -353,8 +300,7 @@ pub(in crate::diagnosis::cause) fn partitions_without_commit(case: &Case<'_>) ->
     );
     let found = Found::new(text)
         .with_names_to_shorten([&first.topic])
-        .with_figure("partitions", waiting.len())
-        .with_figure("held", records);
+        .about(Cause::NoCommit { partitions: waiting.len(), held: Some(Sum(records)) });
     Some(found.with_setting(Setting::without_value(reset)))
 }
 
@@ -370,8 +316,7 @@ pub(in crate::diagnosis::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Fo
     Some(
         found
             .with_names_to_shorten([topic])
-            .with_figure("partitions", finding.count)
-            .with_figure("records", unread)
+            .about(Cause::AbandonedTopic { partitions: finding.count, records: Sum(unread) })
             .with_command(command),
     )
 }

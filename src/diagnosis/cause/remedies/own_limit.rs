@@ -1,8 +1,9 @@
 //! The remedy for a partition that lags because of [a throughput limit of its
 //! own](crate::diagnosis::forecast::partition_limits), and not because its member is at capacity.
 
-use crate::diagnosis::cause::case::speeds::{drains_too_late, is_overloaded};
+use crate::diagnosis::cause::case::speed::{drains_too_late, is_overloaded};
 use crate::diagnosis::cause::catalog::{MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG};
+use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::drain_time::Demand;
 use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
@@ -57,8 +58,13 @@ pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case
     let found =
         found.with_appended_sentence("A handler can also process records concurrently, if their order allows it.");
     let share = backlog(limit) as f64 / case.totals.lag.max(1) as f64;
-    let found =
-        found.with_names_to_shorten([topic]).with_figure("topic", topic).with_figure("partition", number as usize);
-    let found = found.with_figure("share_of_lag", share).with_triggering_event(case.produce_rate_rise_event());
-    Some(found.with_figure("written", input).with_figure("capacity", speed).with_figure("spread_over", spread))
+    let found = found.with_names_to_shorten([topic]).with_triggering_event(case.produce_rate_rise_event());
+    Some(found.about(Cause::HotPartition {
+        topic: topic.clone(),
+        partition: number.try_into().ok()?,
+        share_of_lag: share,
+        written: input,
+        capacity: speed,
+        spread_over: spread,
+    }))
 }

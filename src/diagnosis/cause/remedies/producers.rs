@@ -1,5 +1,6 @@
 //! The remedy for a group that receives no records, which points to the producers.
 
+use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::model::figures::{duration, rate};
@@ -24,8 +25,7 @@ pub(in crate::diagnosis::cause) fn no_input(case: &Case<'_>) -> Option<Found> {
     let found = Found::from_cause_and_action(why, format!("Check the producers of {}{unless}", stop.topic));
     Some(
         found
-            .with_figure("topic", &stop.topic)
-            .with_figure("before", stop.produce_rate_before_stop)
+            .about(Cause::InputStopped { topic: stop.topic.clone(), before: stop.produce_rate_before_stop })
             .with_names_to_shorten([&stop.topic]),
     )
 }

@@ -4,6 +4,7 @@ use super::departures::{advise_static_membership, session_timeout};
 use super::offsets::commit_stuck_across_owners;
 use crate::diagnosis::cause::attempts::{AttemptOutcome, Timeout};
 use crate::diagnosis::cause::case::absences::step_for_short_lived_members;
+use crate::diagnosis::cause::figures::{Cause, Millis};
 use crate::diagnosis::cause::what_changed::TimelineEventKind;
 use crate::diagnosis::cause::{Case, Found, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
@@ -14,7 +15,7 @@ use crate::model::figures::{capital, duration};
 use crate::model::{GroupKind, Tense};
 
 /// Why the group rebalances, and what each round costs.
-fn with_rhythm(case: &Case<'_>, rhythm: &Rhythm, action: String) -> Found {
+fn with_rhythm(case: &Case<'_>, rhythm: &Rhythm, swing: Option<(usize, usize)>, action: String) -> Found {
     let mut why = rhythm.describe(Tense::Present, &|who| case.short_member_name(who).to_string());
     if !matches!(rhythm.kind, RhythmKind::Loop { others: 0, .. }) {
         why = capital(&why);
@@ -24,10 +25,15 @@ fn with_rhythm(case: &Case<'_>, rhythm: &Rhythm, action: String) -> Found {
         let effect = if case.kind == GroupKind::Classic { "stands still" } else { "rebalances" };
         why = format!("{why}. Each time, the group {effect} for {}", duration(rhythm.pause));
     }
+    let (fewest, most) = swing.unzip();
     Found::from_cause_and_action(why, action)
-        .with_figure("rounds", rhythm.rounds)
-        .with_figure("period_ms", rhythm.period)
-        .with_figure("pause_ms", rhythm.pause)
+        .about(Cause::Recurrence {
+            rounds: rhythm.rounds,
+            period_ms: Millis(rhythm.period),
+            pause_ms: Millis(rhythm.pause),
+            fewest,
+            most,
+        })
         .with_supporting_fact_kind(SupportingFactKind::Rebalances)
         .with_triggering_event(
             case.latest_possible_cause_event(|kind| matches!(kind, TimelineEventKind::Recurrence(_))),
@@ -71,7 +77,7 @@ pub(in crate::diagnosis::cause) fn crash_loop(case: &Case<'_>) -> Option<Found> 
     let step = of_health_check.unwrap_or_else(|| {
         format!("Find out why it {fate}: check {log} for a crash, a memory limit or a failed probe")
     });
-    let mut found = with_rhythm(case, rhythm, step).with_named_member((**who).clone());
+    let mut found = with_rhythm(case, rhythm, None, step).with_named_member((**who).clone());
     if let Some((timeout, AttemptOutcome::DidNotHelp(_))) = case.last_raise_of(Timeout::Session) {
         let failure = format!(
             "A session timeout of {} did not help, and makes each stop longer: set it back.",
@@ -84,7 +90,7 @@ pub(in crate::diagnosis::cause) fn crash_loop(case: &Case<'_>) -> Option<Found> 
     if let Some(stuck) = commit_stuck_across_owners(case).filter(|_| !do_all_partitions_wait(case)) {
         let record = stuck.cause_summary.unwrap_or_default();
         found = found.with_appended_sentence(&format!("{record}, so it may fail at that record."));
-        found.figures.extend(stuck.figures);
+        (found.likelier_cause, found.alternative) = (stuck.likelier_cause, stuck.alternative);
     }
     Some(found.with_names_to_shorten([&name]))
 }
@@ -101,5 +107,5 @@ pub(in crate::diagnosis::cause) fn autoscaler(case: &Case<'_>) -> Option<Found> 
     }
     let action =
         format!("Hold it at {most} members, or make its autoscaler wait longer before it scales down to {fewest}");
-    Some(with_rhythm(case, rhythm, action).with_figure("fewest", fewest).with_figure("most", most))
+    Some(with_rhythm(case, rhythm, Some((fewest, most)), action))
 }

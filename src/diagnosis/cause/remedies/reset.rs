@@ -71,10 +71,8 @@ pub(super) fn with_reset(case: &Case<'_>, found: Found) -> Found {
     if maybe_repeated > 0 {
         found = found.with_appended_sentence(&format!("It may repeat up to {} more.", count(maybe_repeated)));
     }
-    found
-        .with_figure("maybe_repeated", u128::from(maybe_repeated))
-        .with_figure("repeated", u128::from(repeated))
-        .with_command(command(case, &targets))
+    (found.step.repeated, found.step.maybe_repeated) = (Some(repeated), Some(maybe_repeated));
+    found.with_command(command(case, &targets))
 }
 
 fn targets<'a>(case: &'a Case<'_>) -> Vec<Target<'a>> {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::diagnosis::cause::catalog::STUCK_RECORD;
+use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{GroupEventKind, IdleReason};
@@ -64,7 +65,7 @@ pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Op
     Some(
         found
             .with_names_to_shorten(waiting.first().map(|partition| &partition.topic))
-            .with_figure("partitions", waiting.len()),
+            .about(Cause::Restoring { partitions: waiting.len() }),
     )
 }
 
@@ -97,8 +98,7 @@ pub(in crate::diagnosis::cause) fn shared_instance_id(case: &Case<'_>) -> Option
         .with_names_to_shorten([id]);
     Some(
         found
-            .with_figure("instance_id", id)
-            .with_figure("restarts", times.len())
+            .about(Cause::SharedInstanceId { instance_id: id.clone(), restarts: times.len() })
             .with_setting(Setting::without_value(setting)),
     )
 }

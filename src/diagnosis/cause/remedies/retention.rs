@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use super::offsets::retained_record_count;
 use super::reset::{WHY_NO_RESET, with_reset};
+use crate::diagnosis::cause::figures::{Cause, Millis, RetentionLoss, Sum};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::logs::LogStartTrend;
@@ -44,26 +45,35 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
     } else {
         "stop the group, and reset its offsets to earliest before a restart"
     };
-    let found = if let Some(raise) = raise {
+    let mut found = if let Some(raise) = raise {
         // Otherwise the log start soon passes the new commits, too.
         let action = format!("{}, then {step}", step_to_keep_records(&retention_settings_to_raise(case, first)));
-        Found { figures: raise.figures, settings: raise.settings, ..Found::new(format!("{action}.")) }
+        Found { cause: raise.cause, settings: raise.settings, ..Found::new(format!("{action}.")) }
     } else {
-        Found::new(format!("{}.", capital(step)))
-            .with_figure("topic", &first.topic)
-            .with_figure("partition", first.partition)
+        Found::new(format!("{}.", capital(step))).about(Cause::Retention(loss_in(first)))
     };
-    let found = found
-        .with_appended_sentence(&format!("{why}."))
-        .with_figure("gone", case.totals.lost)
-        .with_figure("readable", readable)
-        .with_setting(Setting::without_value(setting));
+    if let Cause::Retention(loss) = &mut found.cause {
+        (loss.gone, loss.readable) = (Some(Sum(case.totals.lost)), Some(Sum(readable)));
+    }
+    let found = found.with_appended_sentence(&format!("{why}.")).with_setting(Setting::without_value(setting));
     let found = if case.may_ignore_its_commits() {
         found.with_appended_sentence(WHY_NO_RESET)
     } else {
         with_reset(case, found)
     };
     Some(Found { cause_summary: Some(why), ..found })
+}
+
+fn loss_in(row: &PartitionView) -> RetentionLoss {
+    RetentionLoss {
+        topic: row.topic.clone(),
+        partition: row.partition,
+        consumed: None,
+        needed: None,
+        time_to_loss_ms: None,
+        gone: None,
+        readable: None,
+    }
 }
 
 /// Whether retention still threatens the records that a partition has left after a loss.
@@ -132,9 +142,12 @@ fn raise_retention(case: &Case<'_>) -> Option<Found> {
     } else {
         found
     };
-    let found = found.with_names_to_shorten([&partition.topic]).with_figure("topic", &partition.topic);
-    let found = found.with_figure("partition", partition.partition).with_figure("consumed", consumed);
-    let found = found.with_known_figures([("time_to_loss_ms", time)]).with_known_figures([("needed", needed)]);
+    let found = found.with_names_to_shorten([&partition.topic]).about(Cause::Retention(RetentionLoss {
+        consumed: Some(consumed),
+        needed,
+        time_to_loss_ms: time.map(Millis),
+        ..loss_in(partition)
+    }));
     Some(limits.into_iter().fold(found, |found, (_, setting)| found.with_setting(setting)))
 }
 

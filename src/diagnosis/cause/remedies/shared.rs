@@ -5,9 +5,9 @@ use crate::diagnosis::cause::catalog::{
     STUCK_RECORD, VANISHED_BACKLOG,
 };
 use crate::diagnosis::cause::commands::PartitionFilter;
+use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::cause::shared_cause::Fault;
 use crate::diagnosis::cause::{Case, Found, Remedy};
-use crate::model::Name;
 use crate::model::figures::capital;
 
 /// Drops or qualifies advice about a group's consumers if a fault that the group shares with others, such as a lost
@@ -54,8 +54,5 @@ pub(in crate::diagnosis::cause) fn shared_cause(case: &Case<'_>) -> Option<Found
         Fault::SameOffset { topic, .. } => found.with_names_to_shorten([topic]),
         _ => found,
     };
-    let found = found
-        .with_figure("shared_cause", &Name::new(shared.kind_name()))
-        .with_figure("groups", shared.affected_group_count);
-    Some(found.with_known_figures([("subject", subject.as_ref())]))
+    Some(found.about(Cause::Shared { shared_cause: shared.kind_name(), groups: shared.affected_group_count, subject }))
 }

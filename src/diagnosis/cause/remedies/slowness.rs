@@ -1,32 +1,46 @@
-//! Remedies for members that got slower: all at once, after a deployment, a single member, or only on certain records.
+//! The answers for members that got slower: all at once, after a deployment, some of them, or only on certain records.
 //!
 //! A member that is slower than its peers may be reading the costly records of one partition. So the advice is to replace
-//! it only after it has committed in a second partition. Until then, the step is to take thread dumps.
+//! it only once its commits show it to be as slow in another partition. Until then, the step is to take thread dumps.
 
-use std::collections::BTreeSet;
+use std::time::Duration;
 
 use crate::assign::program::Scaling;
-use crate::diagnosis::cause::case::speeds::{RateChange, Slowdown, SlownessEvidence, lacks_capacity};
-use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, HOT_PARTITION, MORE_MEMBERS, SHARED_BOTTLENECK, SLOW_MEMBER};
-use crate::diagnosis::cause::{Case, Found, Setting};
-use crate::diagnosis::evidence::Drain;
-use crate::diagnosis::plan;
-use crate::diagnosis::rebalances::Change;
-use crate::diagnosis::tuning::{
-    MIN_MEASURABLE_MEMBER_GROWTH, MIN_SCALING_EFFICIENCY, RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO,
-    THROUGHPUT_DROP_RATIO,
+use crate::diagnosis::cause::case::speed::{RateChange, SpeedSource, lacks_capacity};
+use crate::diagnosis::cause::catalog::{
+    COSTLY_RECORDS, HOT_PARTITION, MORE_MEMBERS, SHARED_BOTTLENECK, SLOW_DEPLOYMENT, SLOW_MEMBER, WHERE_TO_LOOK,
 };
+use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::symptoms::shift::Slowdown;
+use crate::diagnosis::cause::{Answer, Case, CheckBeforeCure, Found, Remedy, Setting};
+use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::plan::{self, SlowMember};
+use crate::diagnosis::rebalances::Change;
+use crate::diagnosis::tuning::{MIN_MEASURABLE_MEMBER_GROWTH, MIN_SCALING_EFFICIENCY, RATE_RISE_FACTOR};
 use crate::model::figures::{and_more, capital, duration, rate};
+
+/// Timestamps show how fast a partition was read before lagtop started, but not who read it.
+pub(super) const EARLIER_OWNERS_HINT: &str =
+    "Or its partitions had other owners then, and a rebalance has put busy ones together.";
 
 fn describe_rate_drop(RateChange { before, now }: RateChange) -> String {
     format!("fell from {} to {}", rate(before), rate(now))
 }
 
-fn with_throughput_figures(found: Found, output: Option<RateChange>) -> Found {
-    found.with_known_figures([
-        ("output_before", output.map(|rates| rates.before)),
-        ("output", output.map(|rates| rates.now)),
-    ])
+fn slower_together(fall: Option<RateChange>) -> Cause {
+    Cause::SlowerTogether { output_before: fall.map(|fall| fall.before), output: fall.map(|fall| fall.now) }
+}
+
+fn slower_than_peers(case: &Case<'_>, slow: SlowMember, drain_without: Option<Duration>) -> Cause {
+    let member = &case.members[slow.member_index];
+    Cause::SlowMember {
+        member: member.id.clone(),
+        client_id: member.client_id.clone(),
+        host: case.member_host(slow.member_index),
+        capacity: slow.capacity,
+        peer_rate: slow.median_peer_consume_rate,
+        drain_without_ms: drain_without.map(Millis),
+    }
 }
 
 /// The step that undoes a change of all members.
@@ -38,34 +52,13 @@ pub(super) fn roll_back_step(change: &Change) -> &'static str {
     }
 }
 
-/// All members were replaced within 15 min before the incident, or they were replaced while the lag was growing and the
-/// throughput then fell clearly. The remedy does not apply if the new members have been faster at some time, or if the
-/// throughput rose with the input. If nothing shows that the replacement was a deployment, lagtop asks you to check
-/// that first.
-pub(in crate::diagnosis::cause) fn slow_deployment(case: &Case<'_>) -> Option<Found> {
-    let speeds = &case.member_speeds;
-    if !speeds.is_group_behind {
-        return None;
-    }
-    let last = case.changes.iter().rfind(|change| change.replaces_all_members())?;
-    let output = last.before.zip(last.after).map(|(before, now)| RateChange { before, now });
-    let output = output.filter(|output| output.now < THROUGHPUT_DROP_RATIO * output.before);
-    // A deployment during the incident did not begin it, and is only blamed for making it worse.
-    // The same holds if the lag grew before it, and records only became late afterwards.
-    let fits = if last.is_in_open_incident || case.lag_grew_before(last) {
-        output.is_some()
-    } else {
-        last.precedes_open_incident && !speeds.produce_and_consume_rates_rose
-    };
-    // Members that have been faster since they were deployed clear their version.
-    let were_faster =
-        2 * speeds.lagging_owners().filter(|owner| owner.has_slowed()).count() > speeds.lagging_owners().count();
-    // All members run the new version, so it cannot be what sets one of them apart.
-    let is_one_of_many = speeds.sole_lagging_owner().is_some() && case.forecast.slow_member.is_some();
-    if !fits || were_faster || is_one_of_many {
-        return None;
-    }
-    let (output, ago) = (output.or(speeds.consume_rate_drop), case.now.since(last.ended));
+/// If nothing shows that the replacement of all members was a deployment, the step is to check that first.
+pub(in crate::diagnosis::cause) fn slow_deployment(
+    case: &Case<'_>,
+    last: &Change,
+    output: Option<RateChange>,
+) -> Answer {
+    let ago = case.now.since(last.ended);
     let event = last.full_replacement_label();
     let found = match output {
         Some(output) => Found::from_cause_and_action(
@@ -84,13 +77,14 @@ pub(in crate::diagnosis::cause) fn slow_deployment(case: &Case<'_>) -> Option<Fo
         .with_appended_sentence("If it is the same, add members.")
         .with_alternative_cause(&MORE_MEMBERS),
     };
-    Some(with_throughput_figures(found.with_figure("ago_ms", ago), output))
+    let (output_before, output) = output.map(|fall| (fall.before, fall.now)).unzip();
+    (&SLOW_DEPLOYMENT, found.about(Cause::SlowDeployment { ago_ms: Millis(ago), output_before, output }))
 }
 
-fn shared_bottleneck_advice(case: &Case<'_>, evidence: &str, output: Option<RateChange>) -> Found {
+fn shared_bottleneck_advice(case: &Case<'_>, evidence: &str, finding: Cause) -> Found {
     let action = format!("Check the database or API behind the group, or {}", case.describe_fetch_quota());
     let found = Found::from_cause_and_action(format!("Probably a shared limit: {evidence}"), action);
-    with_throughput_figures(found, output).with_check_command(case.list_quotas_command())
+    found.about(finding).with_check_command(case.list_quotas_command())
 }
 
 pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'_>) -> Option<Found> {
@@ -102,8 +96,7 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
     let (change, (from, to)) = tried.find_map(|change| Some((change, case.owner_counts_if_increased(change)?)))?;
     let (output, growth) = (RateChange { before: change.before?, now: change.after? }, to as f64 / from as f64 - 1.0);
     // A member that is as fast as before, beside others with little to do, shows a skew.
-    let fastest =
-        case.member_speeds.owner_rates.iter().filter_map(|owner| owner.consume_rate_under_backlog).fold(0.0, f64::max);
+    let fastest = case.member_speeds.owners.iter().filter_map(|owner| owner.capacity).fold(0.0, f64::max);
     let is_slower = fastest < f64::midpoint(output.before / from as f64, output.before / to as f64);
     let busy = case
         .owners_of_matching_partitions(|partition| partition.has_backlog() && !case.may_delay_on_purpose(partition))
@@ -116,12 +109,16 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
     }
     let more = if output.now > RATE_RISE_FACTOR * output.before { "little more" } else { "no more" };
     let evidence = format!("{to} members read {more} than {from} did ({})", rate(output.now));
-    let found = shared_bottleneck_advice(case, &evidence, Some(output))
-        .with_figure("members_before", from)
-        .with_figure("members", to);
+    let finding = Cause::NoFasterWithMoreMembers {
+        members_before: from,
+        members: to,
+        output_before: output.before,
+        output: output.now,
+    };
+    let found = shared_bottleneck_advice(case, &evidence, finding);
     if let Scaling::SettingWith(_, (switch, value)) = case.program.scaling {
         let action = format!("Set {switch}={value}, without which the members take turns");
-        let found = Found { figures: found.figures, ..Found::from_cause_and_action(capital(&evidence), action) };
+        let found = Found::from_cause_and_action(capital(&evidence), action).about(found.cause);
         let found = found.with_appended_sentence("If that is set, check what the members write to.");
         return Some(found.with_setting(Setting::with_exact_value(switch, &value)));
     }
@@ -137,118 +134,100 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
     )
 }
 
-pub(in crate::diagnosis::cause) fn all_members_slowed(case: &Case<'_>) -> Option<Found> {
-    let found = match case.member_speeds.slowdown? {
-        Slowdown::All(output) => shared_bottleneck_advice(
-            case,
-            &format!("all members slowed together, from {} to {}", rate(output.before), rate(output.now)),
-            Some(output),
-        ),
-        // The rows for one slow member come first. They decline only after a replacement, and only if no peer is faster
-        // and keeps up.
-        Slowdown::One { .. } => shared_bottleneck_advice(
-            case,
-            "a new member was as slow as the one that it replaced",
-            case.member_speeds.consume_rate_drop,
-        ),
-    };
-    let otherwise = if case.commits_without_members() { "raise the job's parallelism" } else { "add members" };
-    Some(
-        found.with_appended_sentence(&format!("If those are fine, {otherwise}.")).with_alternative_cause(&MORE_MEMBERS),
-    )
-}
-
-/// Blames a topic's records if the slow members are exactly the owners of that topic, which is unlikely to be chance.
-pub(in crate::diagnosis::cause) fn topic_with_slow_records(case: &Case<'_>) -> Option<Found> {
-    let late = case.owners_of_matching_partitions(|partition| {
-        partition.has_backlog() && partition.least_record_age() > case.thresholds.time_lag
-    });
-    let others =
-        case.member_speeds.owner_rates.iter().filter(|owner| late.len() > 1 && !late.contains(&owner.member_index));
-    let others = others.map(|owner| owner.consume_rate).reduce(f64::max)?;
-    let mut topics = case.partitions.chunk_by(|a, b| a.topic == b.topic);
-    let rows =
-        topics.find(|rows| rows.iter().filter_map(|partition| partition.owner).collect::<BTreeSet<_>>() == late)?;
-    let (topic, speed) =
-        (&rows[0].topic, f64::from(rows.iter().filter_map(|partition| partition.rates.slowest).reduce(f32::max)?));
-    let why = format!(
-        "Records of {topic} probably cost more: its owners slow to {}, others read {}",
-        rate(speed),
-        rate(others)
+pub(in crate::diagnosis::cause) fn shared_limit(case: &Case<'_>, Slowdown { fall, source, .. }: Slowdown) -> Answer {
+    let (before, now) = (rate(fall.before), rate(fall.now));
+    if source != Some(SpeedSource::Timestamps) {
+        let evidence = format!("all members slowed together, from {before} to {now}");
+        return check_shared_limit_before_scaling(case, &evidence, Some(fall));
+    }
+    let why = format!("Its members became slower, or fewer: the late ones read {now}, down from at least {before}");
+    let found = Found::from_cause_and_action(
+        why,
+        "Check the database or API behind the group, and whether members are missing",
     );
-    let found =
-        Found::from_cause_and_action(why, "Give that topic consumers of its own, or find what makes its records slow");
-    (speed < SLOW_MEMBER_SPEED_RATIO * others)
-        .then(|| found.with_names_to_shorten([topic]).with_figure("topic", topic).with_figure("capacity", speed))
+    let found = case
+        .with_quota_hint(found)
+        .with_appended_sentence(EARLIER_OWNERS_HINT)
+        .with_appended_sentence("If those are fine, add members.")
+        .with_alternative_cause(&MORE_MEMBERS);
+    (&SHARED_BOTTLENECK, found.about(slower_together(Some(fall))))
 }
 
-/// Blames one partition's records if they are the reason why its owner is slow.
-pub(in crate::diagnosis::cause) fn partition_with_slow_records(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, .. } = case.member_speeds.slowdown? else { return None };
-    let owned =
-        || case.partitions.iter().filter(|partition| partition.owner == Some(member) && partition.has_backlog());
-    let measured = case.context.slow_partition_consume_rates.iter().filter_map(|(topic, partition, speed)| {
-        Some((owned().find(|candidate| (&candidate.topic, candidate.partition) == (topic, *partition))?, *speed))
-    });
-    // A partition that was slow under its former owner, too, has taken the slowness with it.
-    let was_as_slow =
-        |before: f32| case.member_speeds.owner_rates.len() > 1 && SLOW_MEMBER_SPEED_RATIO * f64::from(before) <= speed;
-    let moved = owned()
-        .filter(|partition| partition.rates.slowest_before.is_some_and(was_as_slow))
-        .max_by_key(|partition| partition.least_record_age());
-    let (row, speed) = measured.min_by(|a, b| a.1.total_cmp(&b.1)).or(moved.map(|row| (row, speed)))?;
+fn check_shared_limit_before_scaling(case: &Case<'_>, evidence: &str, fall: Option<RateChange>) -> Answer {
+    let otherwise = if case.commits_without_members() { "raise the job's parallelism" } else { "add members" };
+    let found = shared_bottleneck_advice(case, evidence, slower_together(fall))
+        .with_appended_sentence(&format!("If those are fine, {otherwise}."))
+        .with_alternative_cause(&MORE_MEMBERS);
+    (&SHARED_BOTTLENECK, found)
+}
+
+/// No faster peer shows that the fault is in the member, and a new one in its place was as slow.
+fn slow_despite_replacement(case: &Case<'_>) -> Answer {
+    let evidence = "a new member was as slow as the one that it replaced";
+    check_shared_limit_before_scaling(case, evidence, case.member_speeds.throughput_fall)
+}
+
+pub(in crate::diagnosis::cause) fn costly_records(case: &Case<'_>, partition: usize, speed: f64) -> Answer {
+    let row = &case.partitions[partition];
     let why = format!("Records of {} probably cost more than others: they are read at {}", row.name(), rate(speed));
     let found = Found::from_cause_and_action(why, "Find what makes those records slow, or spread their keys")
-        .with_names_to_shorten([&row.topic]);
-    let found = found
+        .with_names_to_shorten([&row.topic])
         .with_appended_sentence("If they cost as much as ever, replace their consumer.")
         .with_alternative_cause(&SLOW_MEMBER);
-    Some(found.with_figure("partition", row.partition).with_figure("topic", &row.topic).with_figure("capacity", speed))
-}
-
-fn describe_slowness_evidence(reference: SlownessEvidence) -> String {
-    match reference {
-        SlownessEvidence::Peers(peers) if peers.is_peer_rate_measured => {
-            format!("the others {}", rate(peers.median_peer_consume_rate))
-        }
-        SlownessEvidence::Peers(peers) => format!("the others at least {}", rate(peers.median_peer_consume_rate)),
-        SlownessEvidence::Past(before) => format!("and has kept up with {} before", rate(before)),
-        SlownessEvidence::Output(output) => format!("and the group's throughput {}", describe_rate_drop(output)),
-    }
-}
-
-/// Whether all that lagtop has seen of the member's speed comes from the records of one partition.
-fn is_speed_from_one_partition(case: &Case<'_>, member: usize) -> bool {
-    // Most clients finish what they fetched from one partition before they turn to the next. A slow member can need
-    // minutes for that, so after a late start it may not have touched its other partitions yet.
-    let seen_read = case.partitions_of(member).filter(|row| row.signs.has_moved).count();
-    seen_read == 1 || case.sole_active_partition_of_member(member).is_some()
-}
-
-/// Reports a slow member when the evidence also fits another cause. A slow database looks the same if there is no
-/// faster member to compare with, and slow records look the same if the member has only read one partition.
-pub(in crate::diagnosis::cause) fn ambiguous_slow_member(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, reference } = case.member_speeds.slowdown? else { return None };
-    let alternative = match reference {
-        _ if case.attempted_changes().any(|change| change.replaced == 1) => return None,
-        SlownessEvidence::Peers(_) if is_speed_from_one_partition(case, member) => &COSTLY_RECORDS,
-        SlownessEvidence::Peers(_) => return None,
-        SlownessEvidence::Past(_) | SlownessEvidence::Output(_) => &SHARED_BOTTLENECK,
-    };
-    let label = case.member_name(Some(member));
-    let why = format!("{label} reads {}, {}", rate(speed), describe_slowness_evidence(reference));
-    let action = format!(
-        "Take thread dumps of {}: it, its records or what it calls got slower",
-        case.member_name_with_host(member)
-    );
-    Some(
-        case.with_quota_hint(
-            Found::from_cause_and_action(why, action)
-                .with_names_to_shorten([&label])
-                .with_named_member(&case.members[member])
-                .with_cause_and_alternative(&SLOW_MEMBER, alternative),
-        ),
+    (
+        &COSTLY_RECORDS,
+        found.about(Cause::CostlyRecords { topic: row.topic.clone(), partition: row.partition, capacity: speed }),
     )
+}
+
+/// Some members are slower than they were. A slow database looks the same, because it leaves the busiest behind first.
+pub(in crate::diagnosis::cause) fn members_or_what_they_call(case: &Case<'_>, slowdown: Slowdown) -> Option<Answer> {
+    let (before, now) = (rate(slowdown.fall.before), rate(slowdown.fall.now));
+    let evidence = match slowdown.source {
+        Some(SpeedSource::KeptUp) => format!("and has kept up with {before} before"),
+        Some(SpeedSource::Timestamps | SpeedSource::Presumed) => format!("down from at least {before}"),
+        None => format!("and the group's throughput {}", describe_rate_drop(slowdown.fall)),
+    };
+    let found = match slowdown.sole_member {
+        Some(_) if case.attempted_changes().any(|change| change.replaced == 1) => {
+            return Some(slow_despite_replacement(case));
+        }
+        Some((member, speed)) => {
+            let why = format!("{} reads {}, {evidence}", case.member_name(Some(member)), rate(speed));
+            // With several topics, a member's speed also falls when the input shifts to one with costlier records.
+            let mut owners = case.member_speeds.owners.iter();
+            let has_one_topic = owners.any(|owner| owner.member_index == member && owner.reads_single_topic);
+            take_thread_dumps(
+                case,
+                member,
+                why,
+                "it, its records or what it calls got slower",
+                if has_one_topic { &SHARED_BOTTLENECK } else { &COSTLY_RECORDS },
+            )
+        }
+        None => {
+            let (late, owners) = (case.member_speeds.lagging_owners(), case.member_speeds.owners.len());
+            let (first, count) = (late.clone().next()?.member_index, late.count());
+            let whose = if slowdown.source.is_some() { "their speed" } else { "the group's throughput" };
+            let why = format!("{count} of {owners} members are late, and {whose} fell from {before} to {now}");
+            let who = format!("{}{}", case.member_name_with_host(first), and_more(count - 1));
+            let action = format!("Take thread dumps of {who}: they wait for something shared, or their hosts are slow");
+            case.with_quota_hint(Found::from_cause_and_action(why, action))
+                .with_names_to_shorten([&case.member_name(Some(first))])
+                .with_cause_and_alternative(&SHARED_BOTTLENECK, &SLOW_MEMBER)
+        }
+    };
+    let is_by_timestamps = slowdown.source == Some(SpeedSource::Timestamps);
+    Some((&WHERE_TO_LOOK, if is_by_timestamps { found.with_appended_sentence(EARLIER_OWNERS_HINT) } else { found }))
+}
+
+fn take_thread_dumps(case: &Case<'_>, member: usize, why: String, suspects: &str, alternative: &Remedy) -> Found {
+    let who = case.member_name_with_host(member);
+    let action = format!("Take thread dumps of {who}: {suspects}");
+    case.with_quota_hint(Found::from_cause_and_action(why, action))
+        .with_names_to_shorten([&case.member_name(Some(member))])
+        .with_named_member(&case.members[member])
+        .with_cause_and_alternative(&SLOW_MEMBER, alternative)
 }
 
 /// Whether the member joined the group as part of `change`.
@@ -258,63 +237,68 @@ fn has_joined_with(case: &Case<'_>, change: &Change, member: usize) -> bool {
     rebalances.flat_map(|rebalance| &rebalance.joined.list).any(|new| new.id == case.members[member].id)
 }
 
-/// The replacement of a slow member is slow too, while its peers are faster and keep up. A database or a quota would
-/// slow them all, and added members leave the slow one a share of the partitions. So neither is the next step.
-pub(in crate::diagnosis::cause) fn slow_replacement(case: &Case<'_>) -> Option<Found> {
-    let Slowdown::One { member, speed, reference } = case.member_speeds.slowdown? else { return None };
-    let has_healthy_peers = matches!(reference, SlownessEvidence::Peers(peers) if peers.peers_keep_up);
-    let is_replacement =
-        case.attempted_changes().any(|change| change.replaced == 1 && has_joined_with(case, change, member));
-    if !(is_replacement && has_healthy_peers) {
-        return None;
-    }
-    let label = case.member_name(Some(member));
-    let why = format!(
-        "The replacement is slow too: {label} reads {}, {}",
-        rate(speed),
-        describe_slowness_evidence(reference)
-    );
-    let action = format!("Check the host, the CPU limit and the records of {}", case.member_name_with_host(member));
-    let found = Found::from_cause_and_action(why, action).with_names_to_shorten([&label]);
-    Some(found.with_named_member(&case.members[member]).with_cause_and_alternative(&SLOW_MEMBER, &COSTLY_RECORDS))
+fn compare_with_peers(case: &Case<'_>, slow: SlowMember) -> String {
+    let at_least = if slow.is_peer_rate_measured { "" } else { "at least " };
+    let (own, others) = (rate(slow.capacity), rate(slow.median_peer_consume_rate));
+    format!("{} reads {own}, the others {at_least}{others}", case.member_name(Some(slow.member_index)))
 }
 
-pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>) -> Option<Found> {
-    let slowdown = case.member_speeds.slowdown?;
-    let Slowdown::One { member, speed, reference: reference @ SlownessEvidence::Peers(peers) } = slowdown else {
-        return None;
-    };
-    let label = case.member_name(Some(member));
-    // Another replacement only helps if it is of another member, and the rest can handle their input.
-    let is_spent =
-        |change: &Change| change.replaced == 1 && (has_joined_with(case, change, member) || !peers.peers_keep_up);
-    if case.attempted_changes().any(is_spent) {
-        return None;
+/// The answer if a member was replaced in vain. Another replacement only helps if it is of another member, and the rest can
+/// handle their input.
+fn after_futile_replacement(case: &Case<'_>, slow: SlowMember) -> Option<Answer> {
+    let member = slow.member_index;
+    let mut replacements = case.attempted_changes().filter(|change| change.replaced == 1);
+    if !slow.peers_keep_up {
+        return replacements.next().map(|_| slow_despite_replacement(case));
     }
-    let why =
-        format!("Probably a slow member: {label} reads {}, {}", rate(speed), describe_slowness_evidence(reference));
+    replacements.find(|change| has_joined_with(case, change, member))?;
+    // A database or a quota would slow the peers too, and added members leave the slow one a share of the partitions.
+    let why = format!("The replacement is slow too: {}", compare_with_peers(case, slow));
+    let action = format!("Check the host, the CPU limit and the records of {}", case.member_name_with_host(member));
+    let found = Found::from_cause_and_action(why, action)
+        .with_names_to_shorten([&case.member_name(Some(member))])
+        .with_named_member(&case.members[member]);
+    Some((&WHERE_TO_LOOK, found.with_cause_and_alternative(&SLOW_MEMBER, &COSTLY_RECORDS)))
+}
+
+/// The member's commits do not show yet whether it is as slow in each of its partitions.
+pub(in crate::diagnosis::cause) fn member_or_its_records(case: &Case<'_>, slow: SlowMember) -> Answer {
+    after_futile_replacement(case, slow).unwrap_or_else(|| {
+        let found = take_thread_dumps(
+            case,
+            slow.member_index,
+            compare_with_peers(case, slow),
+            "it or its records are slow",
+            &COSTLY_RECORDS,
+        )
+        .with_appended_sentence("If its records are like the others', replace it.")
+        .about(slower_than_peers(case, slow, None))
+        .with_advised_option(plan::PlannedChange::Replace(case.members[slow.member_index].id.clone()));
+        let found = case.with_restart_data_loss_warning(found);
+        (&WHERE_TO_LOOK, Found { check_before_cure: Some(CheckBeforeCure::SlowdownIsSuspected), ..found })
+    })
+}
+
+pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>, peers: SlowMember) -> Answer {
+    if let Some(answer) = after_futile_replacement(case, peers) {
+        return answer;
+    }
+    let member = peers.member_index;
+    let label = case.member_name(Some(member));
+    let why = format!("Probably a slow member: {}", compare_with_peers(case, peers));
     let who = format!("{}{}", case.member_name_with_host(member), and_more(peers.other_slow_members));
     let found = Found::from_cause_and_action(why, format!("Check or replace {who}"))
         .with_appended_sentence("If its replacement is as slow, the cause is in its host or its records.")
         .with_alternative_cause(&COSTLY_RECORDS);
-    let (id, host) = (case.members.get(member), case.member_host(member));
-    let found = case
-        .with_restart_data_loss_warning(found)
-        .with_names_to_shorten([&label])
-        .with_known_figures([
-            ("member", id.map(|member| &member.id)),
-            ("client_id", id.map(|member| &member.client_id)),
-            ("host", host.as_ref()),
-        ])
-        .with_figure("capacity", speed)
-        .with_figure("peer_rate", peers.median_peer_consume_rate);
+    let found = case.with_restart_data_loss_warning(found).with_names_to_shorten([&label]);
     let rows = case.basis.as_ref().map_or_default(|basis| basis.slow_member_options(&peers));
     let without = rows.iter().find(|option| matches!(option.change, plan::PlannedChange::Without(_)));
     let found = Found { advised_option: rows.first().map(|replace| replace.change.clone()), ..found };
-    Some(match without.map_or_default(|option| option.drain.drain) {
+    let found = match without.map_or_default(|option| option.drain.drain) {
         drain @ Drain::In(time) if !matches!(case.forecast.drain_time, Drain::In(now) if now <= time) => found
             .with_appended_sentence(&format!("Without it, the lag drains in {drain}."))
-            .with_figure("drain_without_ms", time),
-        _ => found,
-    })
+            .about(slower_than_peers(case, peers, Some(time))),
+        _ => found.about(slower_than_peers(case, peers, None)),
+    };
+    (&SLOW_MEMBER, found)
 }

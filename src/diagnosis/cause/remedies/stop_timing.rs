@@ -1,9 +1,10 @@
 //! What the timing of a stop says about its cause: whether it came with a deployment, in all partitions at once, or again
 //! under new owners.
 
-use super::late_start::{MIN_LAG_TO_DATE_A_STOP, common_record_age};
 use super::slowness::roll_back_step;
 use crate::diagnosis::cause::catalog::{SHARED_BOTTLENECK, SLOW_DEPLOYMENT, STUCK_RECORD};
+use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::symptoms::stop::{common_record_age, datable_partitions, stop_of_all_polling_members};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Verdict;
@@ -12,28 +13,17 @@ use crate::diagnosis::tuning::{COMMIT_GRACE, PATIENCE};
 use crate::diagnosis::verdict::rules;
 use crate::model::figures::{duration, plural};
 
-/// The partitions whose oldest unread record tells when their consumer stopped.
-fn datable_partitions<'a>(case: &'a Case<'_>) -> impl Iterator<Item = &'a PartitionView> + Clone {
-    case.partitions.iter().filter(|row| row.owner.is_some() && row.lag.records() >= Some(MIN_LAG_TO_DATE_A_STOP))
-}
-
-/// One record can stop one member. It cannot stop all partitions of several members within seconds.
-pub(in crate::diagnosis::cause) fn all_stopped_at_once(case: &Case<'_>) -> Option<Found> {
-    case.finding_and_worst_partition(&rules::REPEATS)?;
-    let members = case.owners_of_matching_partitions(|row| case.has_finding(row, &rules::REPEATS)).len();
-    let is_read = |row: &PartitionView| row.signs.moves && row.has_backlog();
-    if members < 2 || members < case.owners_of_matching_partitions(PartitionView::has_backlog).len() {
-        return None;
-    }
-    let ago = common_record_age(datable_partitions(case))?;
-    if case.partitions.iter().any(is_read) || datable_partitions(case).count() < members {
-        return None;
-    }
+pub(super) fn all_stopped_at_once(case: &Case<'_>) -> Option<Found> {
+    let (members, ago) = stop_of_all_polling_members(case)?;
     let why =
         format!("The partitions of {members} members stopped together {} ago, and they still poll", duration(ago));
     let found = Found::from_cause_and_action(why, "Check what they share: a database, an API, or a new record format")
         .with_appended_sentence(&format!("Look at {}.", case.where_to_check_status_or("their logs")));
-    Some(case.with_quota_hint(found).with_alternative_cause(&SHARED_BOTTLENECK).with_figure("members", members))
+    Some(case.with_quota_hint(found).with_alternative_cause(&SHARED_BOTTLENECK).about(Cause::SilentMembers {
+        members,
+        member: None,
+        host: None,
+    }))
 }
 
 /// The last change, if the old members committed until it replaced them, and the new ones never have.
@@ -103,6 +93,6 @@ pub(in crate::diagnosis::cause) fn wait_for_turn_after_fix(case: &Case<'_>) -> O
     );
     Some(
         Found::from_cause_and_action(why, "Wait until the other partitions have had their turn")
-            .with_figure("ago_ms", ago),
+            .about(Cause::RecentChange { ago_ms: Millis(ago) }),
     )
 }

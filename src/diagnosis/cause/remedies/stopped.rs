@@ -1,18 +1,18 @@
-//! Remedies for consumption that has stopped in several partitions: members that hang, are throttled, or are gone.
-//!
-//! A fetch quota can be named if it is set for the group's client id, or as a default. No API shows which user a member
-//! logged in as, so lagtop cannot tell whether a user's quota applies.
+//! Remedies for consumption that has stopped in several partitions: members that hang, or are gone.
 
 use std::time::Duration;
 
 use super::offsets::{retained_record_count, unread_records_in_topic};
-use super::stop_timing::{commits_ended_with_deployment, stopped_again_under_new_owners};
-use crate::diagnosis::cause::catalog::{COSTLY_RECORDS, LONG_BATCH, NO_READER_RULES, SHARED_BOTTLENECK, STUCK_RECORD};
-use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
+use super::stop_timing::{all_stopped_at_once, commits_ended_with_deployment, stopped_again_under_new_owners};
+use crate::diagnosis::cause::catalog::{
+    COSTLY_RECORDS, LONG_BATCH, NO_READER_RULES, SHARED_BOTTLENECK, SILENT_MEMBERS, STUCK_RECORD, WHERE_TO_LOOK,
+};
+use crate::diagnosis::cause::figures::{Cause, Sum};
+use crate::diagnosis::cause::{Answer, Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::membership::departed_last_subscriber;
-use crate::diagnosis::tuning::{MIN_CRASH_LOOP_OWNERS, MIN_OVERTAKING_LEAD};
+use crate::diagnosis::tuning::MIN_CRASH_LOOP_OWNERS;
 use crate::diagnosis::verdict::rules;
 use crate::model::GroupKind;
 use crate::model::figures::{and_more, capital, count, duration};
@@ -20,52 +20,6 @@ use crate::model::figures::{and_more, capital, count, duration};
 /// The default of `metadata.max.age.ms`. Members that have not discovered a new partition by then will not do so by
 /// themselves.
 const DEFAULT_METADATA_MAX_AGE: Duration = Duration::from_secs(300);
-/// How many partitions must stand still before lagtop suspects a fetch quota. Bad records rarely stop so many at once.
-const MIN_STALLED_TO_SUSPECT_QUOTA: usize = 3;
-/// lagtop suspects a fetch quota only if at least one in this many partitions stands still.
-const QUOTA_SUSPECTED_IF_ONE_STALLED_IN: usize = 3;
-
-/// At least three partitions, and a third of all, stand still although their owners are alive and other partitions
-/// advance. No single member explains the pattern. A broker that throttles a client serves only some fetches. No reset
-/// is offered.
-pub(in crate::diagnosis::cause) fn fetch_quota(case: &Case<'_>) -> Option<Found> {
-    let (_, first) = case
-        .finding_and_worst_partition(&rules::STUCK)
-        .or_else(|| case.finding_and_worst_partition(&rules::REPEATS))?;
-    let stands_still = |partition: &PartitionView| {
-        partition.signs.stalled_for >= MIN_OVERTAKING_LEAD
-            && partition.owner.is_some()
-            && !case.has_finding(partition, &rules::SILENT)
-    };
-    let going_on = case.owners_of_matching_partitions(|partition| {
-        !stands_still(partition) && partition.consume_rate().is_some_and(|rate| rate > 0.0)
-    });
-    // One record can stop a whole member, but not several.
-    let held_back = case.owners_of_matching_partitions(stands_still);
-    let is_one_member = held_back.len() < 2 && held_back.is_disjoint(&going_on);
-    let waiting = case.partitions.iter().filter(|row| stands_still(row)).count();
-    let (all, offset) = (case.partitions.len(), first.commit?);
-    let is_many = waiting >= MIN_STALLED_TO_SUSPECT_QUOTA && QUOTA_SUSPECTED_IF_ONE_STALLED_IN * waiting >= all;
-    if !is_many || going_on.is_empty() || is_one_member {
-        return None;
-    }
-    let why = format!("{waiting} of {all} partitions wait while the others go on");
-    let otherwise =
-        format!("If the consumers are not throttled, search their logs for offset {offset} of {}.", first.name());
-    let found = Found::from_cause_and_action(
-        why,
-        format!("Check whether {} throttles the consumers", case.describe_fetch_quota()),
-    )
-    .with_appended_sentence(&otherwise)
-    .with_alternative_cause(&STUCK_RECORD)
-    .with_names_to_shorten([&first.topic])
-    .with_figure("partitions", waiting);
-    let found = found
-        .with_figure("topic", &first.topic)
-        .with_figure("partition", first.partition)
-        .with_figure("offset", offset);
-    Some(found.with_check_command(case.list_quotas_command()))
-}
 
 /// Reports members that commit nothing during a rebalance storm. lagtop usually waits for commits after a rebalance,
 /// but offsets that stand still through so many rebalances are evidence enough.
@@ -89,18 +43,14 @@ pub(in crate::diagnosis::cause) fn no_commits_during_rebalance_storm(case: &Case
     let found = Found::from_cause_and_action(why, action)
         .with_names_to_shorten([&worst.topic])
         .with_cause_and_alternative(&STUCK_RECORD, &SHARED_BOTTLENECK);
-    Some(found.with_figure("members", silent))
+    Some(found.about(Cause::SilentMembers { members: silent, member: None, host: None }))
 }
 
-/// A single silent member either hangs or is stuck at a record. Several silent members probably wait for the same
-/// dependency. If the commits ended with a deployment, the step is to roll it back. If the members keep rejoining, or
-/// their partitions stopped at different times and again under new owners, they probably fail at a record. Members that
-/// repeat their commits get this remedy if all their partitions stopped at one moment. A restart is advised once, and not in the first
-/// minute of a new owner. After a late start, it is enough that all partitions of the late members stop at one moment;
-/// the step is then only a check.
-pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Found> {
-    if case.judgement.severity > Severity::Warn {
-        return None;
+/// A single silent member hangs, or waits at a record. If it has only one partition with records, nothing tells which, so
+/// the cause is unknown. Several silent members probably wait for the same dependency. A restart is advised once.
+pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Answer> {
+    if let Some(found) = all_stopped_at_once(case) {
+        return Some((&SILENT_MEMBERS, found));
     }
     let (_, worst) = case.finding_and_worst_partition(&rules::SILENT)?;
     let (member, silent) = (
@@ -111,6 +61,7 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Fou
         (case.member_name(Some(member)), format!("{}{}", case.member_name_with_host(member), and_more(silent - 1)));
     let is_whole_group = silent == case.owners_of_matching_partitions(|_| true).len();
     let batch = case.batch_time(member).filter(|batch| *batch > worst.signs.silent);
+    let mut remedy = &SILENT_MEMBERS;
     let mut found = if let Some(batch) = batch {
         let where_to_check = case.where_to_check_status_or(&format!("the log or a thread dump of {who}"));
         Found::new(format!("Check {where_to_check}: it hangs, or is in a batch that can take {}.", duration(batch)))
@@ -144,7 +95,9 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Fou
         let found = if case.has_inferred_shared_cause() {
             Found::new(format!("Check {where_to_check}."))
         } else if let Some(offset) = case.sole_active_partition_of_member(member).and(worst.commit) {
-            Found::new(format!("Check {where_to_check}: it may wait at offset {offset}."))
+            remedy = &WHERE_TO_LOOK;
+            Found::new(format!("Check {where_to_check}: it hangs, or waits at offset {offset}."))
+                .with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD)
                 .with_appended_sentence("Restart it only if no record is to blame.")
         } else {
             Found::new(format!("Check {where_to_check}, then restart it."))
@@ -156,12 +109,10 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Fou
         .cause_summary
         .get_or_insert_with(|| format!("{label}{} stopped committing, but did not leave", and_more(silent - 1)));
     let found = static_member_hint(case, member).iter().fold(found, |found, hint| found.with_appended_sentence(hint));
-    let id = case.members.get(member).map(|who| &who.id);
-    let found = found
-        .with_figure("members", silent)
-        .with_known_figures([("member", id), ("host", case.member_host(member).as_ref())]);
+    let id = case.members.get(member).map(|who| who.id.clone());
+    let found = found.about(Cause::SilentMembers { members: silent, member: id, host: case.member_host(member) });
     let found = if is_whole_group { case.with_intended_pause_hint(found, "sink") } else { found };
-    Some(case.with_quota_hint(found))
+    Some((remedy, case.with_quota_hint(found)))
 }
 
 /// A hint for a static member, which sends no leave request when it stops and therefore seems to hang. `None` for a
@@ -208,8 +159,12 @@ pub(in crate::diagnosis::cause) fn no_consumers(case: &Case<'_>) -> Option<Found
     } else {
         Found::new("Check whether its consumers should be running.")
     };
-    let found =
-        found.with_names_to_shorten([topic]).with_figure("partitions", finding.count).with_figure("topic", topic);
+    let held = if let Cause::NewPartitions { held } = found.cause { Some(held) } else { None };
+    let found = found.with_names_to_shorten([topic]).about(Cause::NoConsumers {
+        partitions: finding.count,
+        topic: topic.clone(),
+        held,
+    });
     let found =
         found.with_supporting_fact_kind(SupportingFactKind::Rebalances).with_triggering_event(case.member_loss_event());
     Some(if *rule == rules::NO_MEMBERS { case.with_intended_pause_hint(found, "job") } else { found })
@@ -260,7 +215,11 @@ pub(super) fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Fou
         let action = format!("Set {watch} to true, and restart the members: they see no new partitions without it");
         let found = Found::from_cause_and_action(why, action)
             .with_appended_sentence("By default, they then read those from the oldest record.");
-        return Some(found.with_figure("held", records).with_setting(Setting::with_exact_value(watch, &true)));
+        return Some(
+            found
+                .about(Cause::NewPartitions { held: Sum(records) })
+                .with_setting(Setting::with_exact_value(watch, &true)),
+        );
     }
     let needs_rejoin = new.iter().any(|partition| partition.least_record_age() > DEFAULT_METADATA_MAX_AGE);
     let may_skip = !case.resumes_at_oldest();
@@ -291,7 +250,7 @@ pub(super) fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Fou
     let found = found.with_appended_sentence(
 "Most clients look for new partitions every 5 min, and start at their end (auto.offset.reset=latest). If one has \
          skipped the records, stop the group and reset those partitions with --to-earliest.");
-    Some(found.with_figure("held", records).with_setting(Setting::without_value(reset)))
+    Some(found.about(Cause::NewPartitions { held: Sum(records) }).with_setting(Setting::without_value(reset)))
 }
 
 /// How long records had waited without any commit when the last members left, if that exceeds twice `--time-lag`. A

@@ -3,14 +3,19 @@
 use std::sync::Arc;
 
 use crate::diagnosis::cause::case::absences::step_for_short_lived_members;
-use crate::diagnosis::cause::case::speeds::{RateChange, is_overloaded};
-use crate::diagnosis::cause::catalog::{SILENT_MEMBERS, STUCK_RECORD};
-use crate::diagnosis::cause::{Case, Found};
+use crate::diagnosis::cause::catalog::{
+    FETCH_QUOTA, LONG_BATCH, MORE_MEMBERS, SHARED_BOTTLENECK, SILENT_MEMBERS, SILENT_SINCE_START, SKEWED_LAG,
+    SLOW_MEMBER, STUCK_RECORD, WHERE_TO_LOOK,
+};
+use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::symptoms::stop::{MemberSilence, scattered_partition_count};
+use crate::diagnosis::cause::{Answer, Case, Found};
+use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, Rebalance, TopicDeletion};
-use crate::diagnosis::tuning::{PATIENCE, STOPPED_MEMBER_SILENCE_SHARE};
+use crate::diagnosis::tuning::PATIENCE;
 use crate::model::GroupKind;
-use crate::model::figures::{count, duration, plural, rate};
+use crate::model::figures::{and_more, count, duration, plural, rate};
 
 /// The generic first step for a verdict whose cause is unknown. `None` for the verdicts that are no trouble.
 pub(crate) fn generic_first_step(verdict: Verdict) -> Option<&'static str> {
@@ -37,15 +42,45 @@ pub(in crate::diagnosis::cause) fn where_to_look(case: &Case<'_>) -> Option<Foun
     if let Some(found) = recreated_topic(case) {
         return Some(found);
     }
-    let action = specific_first_step(case).unwrap_or_else(|| action.to_owned());
+    let check = specific_first_step(case).map(Found::new).or_else(|| check_of_suspects(case));
+    let check = check.unwrap_or_else(|| Found::new(action));
     let rates = case.rates.consumed.zip(case.rates.written);
-    let seen =
-        rates.map(|(read, input)| format!(" It reads {}; {} arrive.", rate(read.per_second), rate(input.per_second)));
-    let found =
-        Found { full_text: format!("Cause unknown.{} {action}.", seen.unwrap_or_default()), ..Found::new(action) };
+    let seen = rates.map_or_default(|(read, input)| {
+        format!(" It reads {}; {} arrive.", rate(read.per_second), rate(input.per_second))
+    });
+    let changed = case.latest_change().map_or_default(|change| format!(" {change}."));
+    let found = Found { full_text: format!("Cause unknown.{seen}{changed} {}.", check.next_step), ..check };
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.with_quota_hint(found) };
     let status = case.program.where_to_check_status(&case.id);
     Some(status.into_iter().fold(found, |found, status| found.with_appended_sentence(&format!("Begin with {status}."))))
+}
+
+/// The suspects that fit where the backlog is and how its commits move, with the check that tells them apart.
+fn check_of_suspects(case: &Case<'_>) -> Option<Found> {
+    if case.has_stopped() {
+        let row = case.partitions.get(case.judgement.lead()?.partition?)?;
+        let (owner, offset) = (case.member_name(row.owner), row.commit?);
+        let action = format!("Check the log of {owner}: it hangs, or fails at offset {offset} of {}", row.name());
+        let found = Found::new(action).with_names_to_shorten([&owner, &row.topic]);
+        return Some(found.with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD));
+    }
+    if is_rebalancing(case) || case.judgement.verdict != Verdict::Lagging || !case.is_behind() {
+        return None;
+    }
+    if matches!(case.forecast.drain_time, Drain::In(time) if time <= case.context.target_drain_time) {
+        return Some(Found::new("Watch whether the next commits gain on the backlog, or its input rises again"));
+    }
+    let speeds = &case.member_speeds;
+    Some(match speeds.sole_lagging_owner().filter(|_| speeds.owners.len() > 1) {
+        Some(late) => {
+            let label = case.member_name(Some(late.member_index));
+            Found::new(format!("Check whether {label} is slower than its peers, or receives more"))
+                .with_names_to_shorten([&label])
+                .with_cause_and_alternative(&SLOW_MEMBER, &SKEWED_LAG)
+        }
+        None => Found::new("Check whether a record takes longer than usual, or members are too few")
+            .with_cause_and_alternative(&SHARED_BOTTLENECK, &MORE_MEMBERS),
+    })
 }
 
 /// A storm of rebalances was seen, and slow calls would only be a guess.
@@ -116,91 +151,72 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
     case.rebalances.ongoing.is_none().then(|| "No member left, so check what was added or reconfigured".to_owned())
 }
 
-/// Reports the only lagging member if it commits nothing. Such a member has no measured speed, or an outdated one. It
-/// would be mistaken for a slow or overloaded member although it may hang.
-pub(in crate::diagnosis::cause) fn sole_lagging_member_not_committing(case: &Case<'_>) -> Option<Found> {
-    let member = case.member_speeds.sole_lagging_owner()?.member_index;
-    if case.members[member].capacity.is_some() && !case.members[member].is_silent(&case.partitions) {
-        return None;
-    }
-    let owned = || {
-        case.partitions
-            .iter()
-            .filter(|partition| partition.owner == Some(member) && partition.produce_rate() > Some(0.0))
-    };
-    let lasting = owned().map(|partition| partition.signs.silent).min()?;
-    let is_silent = owned().all(|partition| {
-        let silent_after = partition.known_record_age().map(|age| age.mul_f64(STOPPED_MEMBER_SILENCE_SHARE));
-        lasting >= silent_after.unwrap_or(case.thresholds.time_lag)
-    }) || owned().all(|partition| partition.consume_rate() == Some(0.0));
-    if !is_silent
-        || owned().any(|partition| !partition.has_backlog())
-        || !case.is_watched_long_enough
-        || case.judgement.severity > Severity::Warn
-    {
-        return None;
-    }
-    let label = case.member_name(Some(member));
-    let why = format!("{label} has committed nothing for {}", duration(lasting));
-    let action = format!("Take a thread dump of {label}: it hangs, waits at a record, or is in a long batch");
+/// A broker that throttles a client serves only some of its fetches. No API shows which user a member logged in as, so only
+/// a quota for its client id, or a default, can be named.
+pub(in crate::diagnosis::cause) fn quota_or_stuck_records(case: &Case<'_>) -> Option<Answer> {
+    let (waiting, first) = scattered_partition_count(case)?;
+    let (all, offset) = (case.partitions.len(), first.commit?);
+    let why = format!("{waiting} of {all} partitions wait while the others go on");
+    let action = format!("Check whether {} throttles the consumers", case.describe_fetch_quota());
+    let otherwise =
+        format!("If the consumers are not throttled, search their logs for offset {offset} of {}.", first.name());
     let found = Found::from_cause_and_action(why, action)
-        .with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD)
-        .with_names_to_shorten([&label]);
-    let found = case.with_quota_hint(found);
-    Some(found.with_known_figures([("member", case.members.get(member).map(|who| &who.id))]))
+        .with_appended_sentence(&otherwise)
+        .with_cause_and_alternative(&FETCH_QUOTA, &STUCK_RECORD)
+        .with_names_to_shorten([&first.topic])
+        .about(Cause::ScatteredStop {
+            topic: first.topic.clone(),
+            partition: first.partition,
+            offset,
+            partitions: waiting,
+        });
+    Some((&WHERE_TO_LOOK, found.with_check_command(case.list_quotas_command())))
 }
 
-/// Reports members whose commits have become rare, but still reach the end of the log. Slow members could not do that.
-pub(in crate::diagnosis::cause) fn rare_commits_at_log_end(case: &Case<'_>) -> Option<Found> {
-    let mut late = case.late_members().peekable();
-    late.peek()?;
-    // Commits that may be a batch ahead reach the end, too.
-    let is_rare =
-        late.all(|member| case.member_progress(member).commits_rarely_at_log_end) && case.kind == GroupKind::Classic;
-    let is_in_trouble = case.judgement.verdict == Verdict::Lagging && case.judgement.severity <= Severity::Warn;
-    (is_rare && is_in_trouble).then(|| {
-        if case.program.reading.commits_by_timer {
+/// A sink and a long batch look the same as a member that hangs, so the step is a check and no restart.
+pub(in crate::diagnosis::cause) fn hang_or_long_batch(case: &Case<'_>) -> Option<Answer> {
+    Some(match MemberSilence::of(case)? {
+        MemberSilence::RareCommits if case.program.reading.commits_by_timer => {
             let action = format!("Check {}: a task may be blocked", case.where_to_check_status_or("its log"));
-            return Found::from_cause_and_action("It has missed one of its regular commits".to_owned(), action)
-                .with_alternative_cause(&SILENT_MEMBERS);
+            let found = Found::from_cause_and_action("It has missed one of its regular commits".to_owned(), action);
+            (&WHERE_TO_LOOK, found.with_alternative_cause(&SILENT_MEMBERS))
         }
-        let why = "Its commits have become rare, but each one reaches the end of its log".to_owned();
-        Found::from_cause_and_action(
-            why,
-            "Check whether it commits only some records, such as those that match a filter",
-        )
+        MemberSilence::RareCommits => {
+            let why = "Its commits have become rare, but each one reaches the end of its log".to_owned();
+            let action = "Check whether it commits only some records, such as those that match a filter";
+            (&WHERE_TO_LOOK, Found::from_cause_and_action(why, action))
+        }
+        MemberSilence::SinceBeforeStart { member, members, lasting } => {
+            let (label, lasting) = (case.member_name(Some(member)), duration(lasting));
+            let (has, fault) = if members > 1 { ("have", "waits for a database") } else { ("has", "hangs") };
+            let why =
+                format!("{label}{} {has} committed nothing that arrived in the last {lasting}", and_more(members - 1));
+            let place = format!("the log or a thread dump of {}", case.member_name_with_host(member));
+            let action = format!(
+                "Check {}: it {fault}, commits rarely, or is in a long batch",
+                case.where_to_check_status_or(&place)
+            );
+            let found = Found::from_cause_and_action(why, action)
+                .with_names_to_shorten([&label])
+                .with_alternative_cause(&LONG_BATCH)
+                .about(Cause::SilentMembers {
+                    members,
+                    member: Some(case.members[member].id.clone()),
+                    host: case.member_host(member),
+                });
+            (&SILENT_SINCE_START, case.with_intended_pause_hint(found, "sink"))
+        }
+        MemberSilence::OfSoleLateMember { member, lasting } => {
+            let label = case.member_name(Some(member));
+            let why = format!("{label} has committed nothing for {}", duration(lasting));
+            let action = format!("Take a thread dump of {label}: it hangs, waits at a record, or is in a long batch");
+            let found = Found::from_cause_and_action(why, action)
+                .with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD)
+                .with_names_to_shorten([&label])
+                .about(Cause::QuietMember { member: case.members[member].id.clone() });
+            (&WHERE_TO_LOOK, case.with_quota_hint(found))
+        }
     })
-}
-
-/// Reports members that are overloaded but may also have slowed down. Scaling out or spreading record keys would cure
-/// only the overload, so the advice is to check the time per record first.
-pub(in crate::diagnosis::cause) fn overload_or_slowdown(case: &Case<'_>) -> Option<Found> {
-    if !is_overloaded(case) || case.judgement.severity > Severity::Warn {
-        return None;
-    }
-    let why = if let Some(RateChange { before, now }) = case.member_speeds.rate_drop_of_lagging_members() {
-        format!("Members that are behind read {}, and have kept up with {}", rate(now), rate(before))
-    } else if case.is_unevenly_assigned() {
-        // Other members have room, whether or not the new version is slower.
-        return None;
-    } else {
-        let deployment = case.changes.last().filter(|change| {
-            change.replaces_all_members() && change.precedes_open_incident && !case.lag_grew_before(change)
-        })?;
-        let load =
-            if case.produce_rate_rise_event().is_some() { "Its input rose" } else { "More arrives than it reads" };
-        let also = if deployment.is_deployment() { "it was also deployed" } else { "all members also left and joined" };
-        format!("{load}, but {also} {} ago", duration(case.now.since(deployment.ended)))
-    };
-    let found = Found::from_cause_and_action(why, "Check whether a record takes longer than before");
-    Some(found.with_appended_sentence("If not, it needs more members or another assignment."))
-}
-
-/// Asks the user for the group's `auto.offset.reset` if only some members are behind. The right advice then depends on
-/// whether the group will read the existing records of partitions without a commit.
-pub(in crate::diagnosis::cause) fn advise_on_unknown_reset_policy(case: &Case<'_>) -> Option<Found> {
-    let is_uneven = case.member_speeds.owner_rates.iter().any(|owner| !owner.is_behind);
-    if is_uneven && case.judgement.severity <= Severity::Warn { ask_for_auto_offset_reset_value(case) } else { None }
 }
 
 pub(super) fn ask_for_auto_offset_reset_value(case: &Case<'_>) -> Option<Found> {

@@ -6,6 +6,7 @@ use super::unexplained::ask_for_auto_offset_reset_value;
 use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::cause::case::expected_delay::ExpectedDelay;
 use crate::diagnosis::cause::catalog::{MORE_MEMBERS, PARTITION_HANDOVER, SILENT_MEMBERS, WAITS_ON_PURPOSE};
+use crate::diagnosis::cause::figures::{Cause, Millis};
 use crate::diagnosis::cause::lag_rise::RiseCause;
 use crate::diagnosis::cause::what_changed::TimelineEventKind;
 use crate::diagnosis::cause::{Case, Found};
@@ -52,7 +53,7 @@ pub(in crate::diagnosis::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<F
         None if is_growing => "Check the consumer's log: the age grows beyond any fixed delay",
         None => "Nothing: this delay is expected",
     };
-    let found = Found::from_cause_and_action(why, action).with_known_figures([("level_ms", level)]);
+    let found = Found::from_cause_and_action(why, action).about(Cause::ConstantDelay { level_ms: level.map(Millis) });
     let found = level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN));
     Some(if is_proven {
         found
@@ -72,7 +73,7 @@ fn advice_for_commits_without_members(case: &Case<'_>, level: Option<Duration>) 
     .with_appended_sentence(
         "MirrorMaker's commits trail by its sync interval and offset.lag.max, and Flink's by a checkpoint.",
     );
-    let found = found.with_known_figures([("level_ms", level)]);
+    let found = found.about(Cause::ConstantDelay { level_ms: level.map(Millis) });
     level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN))
 }
 
@@ -84,7 +85,7 @@ pub(in crate::diagnosis::cause) fn wait_for_handover(case: &Case<'_>) -> Option<
     let (joined, lasting) = (plural(ongoing.joined.count, "member"), duration(ongoing.lasting));
     let why = format!("{joined} joined {lasting} ago, and partitions move when their owners finish a batch");
     let found = Found::from_cause_and_action(why, "Wait until the new members have committed");
-    Some(found.with_figure("joined", ongoing.joined.count).with_figure("lasting_ms", ongoing.lasting))
+    Some(found.about(Cause::Handover { joined: ongoing.joined.count, lasting_ms: Millis(ongoing.lasting) }))
 }
 
 /// Explains the silence of members that took a burst in one batch. They may also hang, so the advice has a deadline.
@@ -106,7 +107,7 @@ pub(in crate::diagnosis::cause) fn wait_for_fetched_batch(case: &Case<'_>) -> Op
     let left = duration(next_due.patience.checked_sub(next_due.silent)?);
     let action = format!("Wait up to {left} for a commit: a restart would begin the batch again");
     let found = Found::from_cause_and_action(why, action).with_alternative_cause(&SILENT_MEMBERS);
-    Some(found.with_figure("longest_ms", next_due.silent).with_figure("limit_ms", next_due.patience))
+    Some(found.about(Cause::LongBatch { longest_ms: Millis(next_due.silent), limit_ms: Millis(next_due.patience) }))
 }
 
 /// While a member is still slow, this remedy applies only if the verdict is CATCHING UP.
@@ -141,7 +142,7 @@ pub(in crate::diagnosis::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Fou
     } else {
         found
     };
-    Some(found.with_known_figures([("drain_ms", time)]).with_advised_option(plan::PlannedChange::Leave))
+    Some(found.about(Cause::Draining { drain_ms: time.map(Millis) }).with_advised_option(plan::PlannedChange::Leave))
 }
 
 /// Creates advice that says what caused the backlog, with `action` as the next step. `None` if the cause is unknown.
@@ -171,5 +172,7 @@ fn explain_backlog_origin(case: &Case<'_>, action: &str) -> Option<Found> {
         }
         _ => return None,
     };
-    Some(Found::from_cause_and_action(why, action).with_triggering_event(seen))
+    let tells_how_lag_rose =
+        absence.is_none() && seen.is_none_or(|event| matches!(event.kind, TimelineEventKind::InputRose { .. }));
+    Some(Found { tells_how_lag_rose, ..Found::from_cause_and_action(why, action) }.with_triggering_event(seen))
 }

@@ -85,7 +85,7 @@ pub(crate) struct Symptoms {
     /// The group has members, or lost them only after its commits had stopped.
     pub has_members: bool,
     /// The group's lag rose because the produce rate of its topics rose.
-    pub has_produce_rate_risen: bool,
+    pub has_input_risen: bool,
     pub coordinator: Option<i32>,
     pub affected_partitions: Vec<AffectedPartition>,
     /// The broker id of the leader of each partition that the group reads without trouble.
@@ -222,7 +222,7 @@ impl<'a> CauseSearch<'a> {
 
     fn blame_produce_rate_jump(&mut self, wave: &[TroubledGroup<'a>]) {
         let mut readers: BTreeMap<&Name, Vec<TroubledGroup<'a>>> = BTreeMap::new();
-        for troubled in self.unexplained_groups_among(wave, |group| group.has_produce_rate_risen) {
+        for troubled in self.unexplained_groups_among(wave, |group| group.has_input_risen) {
             for same in troubled.1.affected_partitions.chunk_by(|a, b| a.topic == b.topic) {
                 readers.entry(&same[0].topic).or_default().push(troubled);
             }
@@ -236,7 +236,7 @@ impl<'a> CauseSearch<'a> {
     }
 
     fn blame_broker_or_host(&mut self, wave: &[TroubledGroup<'a>], factor: CommonFactor, peers: &impl HealthyPeers) {
-        let wave = self.unexplained_groups_among(wave, |group| !group.has_produce_rate_risen);
+        let wave = self.unexplained_groups_among(wave, |group| !group.has_input_risen);
         let Some(location) = location_with_most_trouble(&wave, factor, peers) else { return };
         let is_there = |group: &Symptoms| group.suspect_locations(factor).contains(&location);
         let is_only_there = |group: &Symptoms| {

@@ -59,7 +59,7 @@ pub(crate) fn symptoms_of_group(
         commit_progress: commits,
         // A consumer that assigns itself is no member, and depends on the brokers like one.
         has_members: !group.members.is_empty() || group.simple,
-        has_produce_rate_risen: rise.is_some_and(|rise| matches!(rise.cause, RiseCause::InputUp | RiseCause::Burst)),
+        has_input_risen: rise.is_some_and(|rise| matches!(rise.cause, RiseCause::InputUp | RiseCause::Burst)),
         coordinator: group.coordinator,
         affected_partitions: partitions.collect(),
         leaders_of_healthy_partitions: others

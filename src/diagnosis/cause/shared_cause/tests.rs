@@ -174,7 +174,7 @@ fn a_lost_broker_explains_a_stop_of_most_groups_and_a_missed_minimum_any() {
 fn readers_of_one_topic_share_a_jump_of_its_input() {
     let readers = |has_more_input| {
         let mut reader =
-            Symptoms { has_provably_stopped: false, has_produce_rate_risen: has_more_input, ..stalled(0, 500, 1) };
+            Symptoms { has_provably_stopped: false, has_input_risen: has_more_input, ..stalled(0, 500, 1) };
         reader.affected_partitions[0].stopped_at_offset = None;
         [reader.clone(), reader]
     };
@@ -182,7 +182,7 @@ fn readers_of_one_topic_share_a_jump_of_its_input() {
     assert_eq!(causes(&readers(true), &others), ["input_jump t0 2"]);
     assert_eq!(causes(&readers(false), &others), NONE);
     assert_eq!(
-        causes(&groups(4, |number| Symptoms { has_produce_rate_risen: true, ..stalled(number, 500, 1) }), &others),
+        causes(&groups(4, |number| Symptoms { has_input_risen: true, ..stalled(number, 500, 1) }), &others),
         NONE
     );
 }

@@ -109,13 +109,15 @@ fn a_deployment_is_blamed_until_its_members_have_been_faster_or_were_rolled_back
 #[test]
 fn the_cause_follows_from_whose_speed_fell() {
     let mut scene = overloaded();
-    let mut causes_with = |kept_up_with: [f64; 2]| {
+    let mut answer_with = |kept_up_with: [f64; 2]| {
         scene.extras.kept_up_with = kept_up_with.map(Some).into();
-        causes(&scene)
+        let [cause, alternative] = causes(&scene);
+        [scene.remedies()[0].to_owned(), cause, alternative]
     };
-    assert_eq!(causes_with([570.0, 570.0])[0], "where_to_look", "it may be a slowdown or an overload");
-    assert_eq!(causes_with([540.0, 540.0])[0], "more_members", "so small a fall may be an error of either figure");
-    assert_eq!(causes_with([900.0, 900.0]), ["shared_limit", "more_members"]);
+    let [check, cure] = ["where_to_look", "more_members"];
+    assert_eq!(answer_with([570.0, 570.0]), [check, "shared_limit", cure], "it may be a slowdown or an overload");
+    assert_eq!(answer_with([540.0, 540.0])[0], cure, "so small a fall may be an error of either figure");
+    assert_eq!(answer_with([900.0, 900.0]), ["shared_limit", "shared_limit", cure]);
     scene.extras.backlogs[0] = Backlog::default();
     assert_eq!(scene.remedies(), ["where_to_look"], "no peer is known to be faster");
     assert!(scene.says("where_to_look").unwrap().starts_with("b reads 500/s, and has kept up with 900/s before."));
@@ -259,7 +261,7 @@ fn a_silent_member_is_not_restarted_if_one_record_explains_it_as_well() {
     let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
     scene.finds(Verdict::Stopped, Severity::Critical, silent, 0);
     let action = |scene: &Scene| scene.advice()[0].cause_and_action_summary(ToString::to_string).1;
-    let check_only = "Check the log or a thread dump of a: it may wait at offset 1000.";
+    let check_only = "Check the log or a thread dump of a: it hangs, or waits at offset 1000.";
     assert_eq!(action(&scene), check_only);
     scene.double_partitions();
     assert_eq!(action(&scene), "Check the log or a thread dump of a, then restart it.");
@@ -277,17 +279,14 @@ fn a_new_owner_is_not_blamed_for_the_silence_before_it() {
         scene.rebalances.list = Arc::new(vec![Arc::new(Rebalance { ended: Wall(NOW - ago), ..Rebalance::default() })]);
         scene.remedies()[0]
     });
-    assert_eq!(first_remedies, ["await_effect", "silent_members"]);
+    assert_eq!(first_remedies, ["await_effect", "where_to_look"]);
+    assert_eq!(causes(&scene), ["silent_members", "stuck_record"]);
 }
 
 /// The cause and its alternative in the first piece of advice.
 fn causes(scene: &Scene) -> [String; 2] {
     let first = &scene.advice()[0];
-    let figure = |name| match first.found.figures.iter().find(|(key, _)| *key == name) {
-        Some((_, Figure::Name(remedy))) => remedy.to_string(),
-        _ => first.remedy.to_owned(),
-    };
-    [figure("cause"), figure("alternative")]
+    [first.found.likelier_cause, first.found.alternative].map(|name| name.unwrap_or(first.remedy).to_owned())
 }
 
 #[test]
@@ -311,7 +310,7 @@ fn without_capacities_the_advice_has_only_a_first_step() {
     scene.extras.fetch_quotas = [crate::model::FetchQuota { client_id: None, bytes_per_second: 2000 }].into();
     assert!(scene.says("where_to_look").unwrap().ends_with("Or the default fetch quota of 2kB/s holds it back."));
     scene.extras.identities = vec![MemberIdentity::default(); 2];
-    assert!(scene.advice()[0].found.figures.iter().any(|(name, _)| *name == "member"));
+    assert!(scene.advice()[0].found.cause.member().is_some());
     scene.extras.identities.clear();
 
     // The same owner keeps up with its other partition.
@@ -393,4 +392,44 @@ fn a_deployment_just_before_it_became_critical_leaves_the_cause_open() {
     assert_eq!(scene.remedies(), ["more_members"]);
     scene.extras.changes[0].precedes_open_incident = true;
     assert_eq!(scene.remedies(), ["where_to_look"]);
+}
+
+#[test]
+fn a_slowdown_of_few_members_is_no_proof_of_a_shared_limit() {
+    let mut scene = overloaded();
+    scene.double_partitions();
+    scene.members.extend_from_within(..);
+    scene.partitions.iter_mut().enumerate().for_each(|(index, partition)| partition.owner = Some(index));
+    scene.extras.kept_up_with = vec![Some(900.0); 4];
+    assert_eq!(scene.remedies(), ["where_to_look"]);
+    assert_eq!(causes(&scene), ["shared_limit", "slow_member"]);
+    assert!(scene.advice()[0].text().starts_with("2 of 4 members are late, and their speed fell from 1.8k/s to 1k/s."));
+    scene.extras.backlogs.extend_from_within(..1);
+    assert_eq!(scene.remedies(), ["shared_limit"]);
+}
+
+#[test]
+fn an_unknown_cause_has_suspects_that_fit_where_the_backlog_is() {
+    let mut scene = overloaded();
+    (scene.drain, scene.needed) = (Drain::Unknown, None);
+    assert_eq!(scene.remedies(), ["where_to_look"]);
+    assert_eq!(causes(&scene), ["shared_limit", "more_members"]);
+    scene.extras.backlogs[0] = Backlog::default();
+    assert_eq!(causes(&scene), ["slow_member", "skewed_lag"]);
+    assert!(scene.advice()[0].text().contains("Check whether b is slower than its peers"));
+}
+
+#[test]
+fn a_change_only_fails_to_help_if_it_could_have_cured_the_cause() {
+    use crate::diagnosis::cause::attempts::Step;
+    let [scale_out, restart, deployment] = [((2, 4), 0), ((2, 2), 1), ((2, 2), 2)]
+        .map(|(members, replaced)| Step::Members(change(members, replaced, 0.0, None)));
+    let could_cure = |remedy| {
+        let cause = Advice { remedy, source: "", found: Found::default() };
+        [&scale_out, &restart, &deployment].map(|step| step.could_cure(&cause))
+    };
+    assert_eq!(could_cure("stuck_record"), [false, true, true]);
+    assert_eq!(could_cure("more_members"), [true, false, true]);
+    assert_eq!(could_cure("open_transaction"), [false; 3]);
+    assert_eq!(could_cure("where_to_look"), [true; 3]);
 }

@@ -56,10 +56,11 @@ fn a_slow_member_is_named_instead_of_asking_for_more() {
     let slow =
         SlowMember { capacity: 4.0, median_peer_consume_rate: 8.0, peers_keep_up: true, ..SlowMember::default() };
     scene.slow_member = Some(slow);
+    scene.extras.has_read_one_partition = true;
     assert_eq!(scene.remedies(), ["where_to_look"], "the records of its only partition may cost more");
     let text = scene.says("where_to_look").unwrap();
-    assert!(text.contains("Take thread dumps of a on 10.0.0.7: it, its records or"), "{text}");
-    scene.double_partitions();
+    assert!(text.contains("Take thread dumps of a on 10.0.0.7: it or its records"), "{text}");
+    scene.extras.has_read_one_partition = false;
     assert_eq!(
         scene.says("slow_member").unwrap(),
         "Probably a slow member: a reads 4/s, the others at least 8/s. Check or replace a on 10.0.0.7. If its \

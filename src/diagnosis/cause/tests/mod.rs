@@ -22,7 +22,7 @@ use crate::assign::client::Client;
 use crate::assign::program::Program;
 use crate::diagnosis::cause::catalog::REMEDIES;
 use crate::diagnosis::evidence::Retention;
-use crate::diagnosis::evidence::{Direction, Drain, LagTotals, PartitionLag, TimeLag};
+use crate::diagnosis::evidence::{Direction, Drain, LagTotals, MemberProgress, PartitionLag, TimeLag};
 use crate::diagnosis::plan::{self, Needed, Options, Outcome, PlanOption, SlowMember};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{
@@ -75,6 +75,7 @@ struct Extras {
     identities: Vec<MemberIdentity>,
     subscriptions: Vec<Option<TopicSet>>,
     kept_up_with: Vec<Option<f64>>,
+    has_read_one_partition: bool,
     rebalance_timeout: Option<Duration>,
     session_timeout: Option<Duration>,
     backlogs: Vec<Backlog>,
@@ -110,6 +111,11 @@ impl Extras {
                 (member.client_id, member.host) = (who.client_id.clone(), who.host.clone());
             }
         }
+        let progress = MemberProgress {
+            is_equally_fast_in_its_partitions: !self.has_read_one_partition,
+            ..MemberProgress::default()
+        };
+        group.consumers.member_progress = vec![progress; group.members.len()].into();
         for (row, backlog) in group.partitions.iter_mut().zip(&self.backlogs) {
             row.signs.owner_trend = backlog.exists.then_some(Direction::Unknown);
             (row.time_lag, row.may_delay_records_on_purpose) = (TimeLag::MoreThan(backlog.age), backlog.may_wait);
@@ -235,8 +241,8 @@ impl Scene {
         let row = REMEDIES.iter().find(|known| known.name == remedy)?.docs;
         let settings = if self.extras.program == Program::JAVA { &given.found.settings[..] } else { &[] };
         let named = settings.iter().map(|setting| setting.name);
-        for name in given.found.figures.iter().map(|(name, _)| *name).filter(|name| *name != "alternative").chain(named)
-        {
+        let figures = given.figures();
+        for name in figures.keys().map(String::as_str).filter(|name| *name != "alternative").chain(named) {
             assert!(row.contains(&format!("`{name}`")), "{name} is not in the row of {remedy}: {row}");
         }
         Some(given.text().to_owned())

@@ -97,8 +97,8 @@ impl ExplainedGroup {
     /// The events around the open incident, oldest first, with its attempts at a cure and what came of them.
     pub(crate) fn what_changed(&self) -> Option<Vec<TimelineEvent>> {
         let mut events = self.incident_timeline()?.events.clone();
-        for Attempt { at, step, outcome } in self.attempts() {
-            let outcome = Some(outcome.clone());
+        for attempt @ Attempt { at, step, outcome } in self.attempts() {
+            let outcome = self.is_outcome_telling(attempt).then(|| outcome.clone());
             if let Step::Timeout { kind, from, to } = *step {
                 let kind = TimelineEventKind::TimeoutRaised { kind, from, to };
                 events.push(TimelineEvent { at: *at, kind, could_explain_trouble: false, outcome });

@@ -32,17 +32,25 @@ impl ProcessingTimeRegression {
         self.weighted_sample_count = SAMPLE_WEIGHT_DECAY_PER_COMMIT * self.weighted_sample_count + 1.0;
     }
 
+    /// The seconds for a record of this partition and for another one. `None` if the mix of records has never varied.
+    fn costs(&self) -> Option<(f64, f64)> {
+        let [xx, xy, xt, yy, yt, _] = self.weighted_products;
+        let determinant = xx * yy - xy * xy;
+        (determinant > 1e-9 * xx * yy).then(|| ((xt * yy - yt * xy) / determinant, (yt * xx - xt * xy) / determinant))
+    }
+
+    /// Whether this partition's records seem to cost about as much as the others, or less. `None` until the consumer has
+    /// read both kinds.
+    pub(crate) fn costs_no_more_than_others(&self) -> Option<bool> {
+        self.costs().map(|(own, others)| own <= MIN_COST_RATIO_FOR_SLOW_PARTITION * others)
+    }
+
     /// The records per second at which the consumer reads this partition, if its records are significantly costlier
     /// than the consumer's other records.
     pub(crate) fn consume_rate_if_unusually_slow(&self) -> Option<f64> {
+        let (own, others) = self.costs().filter(|_| self.weighted_sample_count >= MIN_COMMITS_FOR_COST_FIT)?;
         let [xx, xy, xt, yy, yt, tt] = self.weighted_products;
         let determinant = xx * yy - xy * xy;
-        // If the mix of records never varies, the two costs cannot be separated.
-        let is_solvable = determinant > 1e-9 * xx * yy && self.weighted_sample_count >= MIN_COMMITS_FOR_COST_FIT;
-        if !is_solvable {
-            return None;
-        }
-        let (own, others) = ((xt * yy - yt * xy) / determinant, (yt * xx - xt * xy) / determinant);
         let variance = (tt - own * xt - others * yt).max(0.0) / (self.weighted_sample_count - 2.0);
         let error = (variance * (xx + yy + 2.0 * xy) / determinant).sqrt();
         (own > MIN_COST_RATIO_FOR_SLOW_PARTITION * others

@@ -1,12 +1,12 @@
 //! Advice, what was changed, and why the lag rose, as JSON. docs/reference/advice.md lists the remedies with their figures.
 
 use serde::Serialize;
-use serde_json::{Map, Value, json};
+use serde_json::{Map, Value};
 
 use crate::diagnosis::cause::attempts::AttemptOutcome;
 use crate::diagnosis::cause::lag_rise::LagRise;
 use crate::diagnosis::cause::what_changed::TimelineEvent;
-use crate::diagnosis::cause::{Advice, Figure, Setting};
+use crate::diagnosis::cause::{Advice, Setting};
 use crate::diagnosis::forecast::rounded;
 use crate::diagnosis::rebalances::Change;
 use crate::model::calendar::rfc3339;
@@ -42,14 +42,6 @@ struct SettingRow {
 }
 
 pub(super) fn row(advice: &Advice) -> AdviceRow {
-    let figure = |(name, figure): &(&'static str, Figure)| {
-        let value = match figure {
-            Figure::Count(count) => crate::diagnosis::verdict::u128_to_json(*count),
-            Figure::Rate(rate) => json!(rounded(*rate)),
-            Figure::Name(name) => json!(name),
-        };
-        ((*name).to_owned(), value)
-    };
     AdviceRow {
         remedy: advice.remedy,
         text: advice.text().to_owned(),
@@ -58,7 +50,7 @@ pub(super) fn row(advice: &Advice) -> AdviceRow {
         check_command: advice.check_command().map(str::to_owned),
         command: advice.command().map(str::to_owned),
         source: advice.source,
-        figures: advice.found.figures.iter().map(figure).collect(),
+        figures: advice.figures(),
     }
 }
 

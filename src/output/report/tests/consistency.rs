@@ -141,9 +141,11 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
         ),
         (
             // A group that cannot use the balanced assignment cures its skew with more members.
-            primary().filter(|advice| advice.remedy == "skewed_lag").any(|advice| match advice.figure("target") {
-                Some(_) => !matches!(first_option, Some(PlannedChange::Members(_))),
-                None => !matches!(first_option, Some(PlannedChange::Assignor(..))),
+            primary().filter(|advice| advice.remedy == "skewed_lag").any(|advice| {
+                match advice.found.step.scale_out.target {
+                    Some(_) => !matches!(first_option, Some(PlannedChange::Members(_))),
+                    None => !matches!(first_option, Some(PlannedChange::Assignor(..))),
+                }
             }),
             "the plan has another first option",
         ),

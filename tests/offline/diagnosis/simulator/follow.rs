@@ -1,6 +1,6 @@
 //! An engineer who is paged, follows the advice, waits, and follows the next.
 
-use lagtop::internal::diagnosis::{Advice, Figure, GroupView, Severity};
+use lagtop::internal::diagnosis::{Advice, GroupView, Severity};
 
 use super::Observer;
 use super::workload::{Fault, LENGTH, Workload};
@@ -29,16 +29,12 @@ pub(crate) struct Followed {
     pub is_repeated: bool,
 }
 
-fn figure<'a>(advice: &'a Advice, name: &str) -> Option<&'a Figure> {
-    advice.found.figures.iter().find(|(it, _)| *it == name).map(|(_, figure)| figure)
-}
-
 fn count(advice: &Advice, name: &str) -> Option<usize> {
-    if let Figure::Count(count) = figure(advice, name)? { usize::try_from(*count).ok() } else { None }
+    advice.figures().get(name)?.as_u64()?.try_into().ok()
 }
 
-fn name<'a>(advice: &'a Advice, name: &str) -> Option<&'a str> {
-    if let Figure::Name(name) = figure(advice, name)? { Some(name.raw()) } else { None }
+fn name(advice: &Advice, name: &str) -> Option<String> {
+    advice.figures().get(name)?.as_str().map(str::to_owned)
 }
 
 /// The remedies that name the cause of a fault.
@@ -69,12 +65,24 @@ fn act(workload: &mut Workload, advice: &Advice, group: &GroupView) -> bool {
         _ => None,
     };
     (members..goal.unwrap_or(0)).for_each(|_| workload.add_member());
-    let replaced = group.members.iter().position(|member| Some(member.id.raw()) == name(advice, "member"));
+    let replaced = group.members.iter().position(|member| Some(member.id.raw()) == name(advice, "member").as_deref());
     if let Some(member) = replaced.filter(|member| *member < members) {
         workload.simulation.leave(member);
         workload.add_member();
     }
     goal.is_some_and(|goal| goal > members) || replaced.is_some()
+}
+
+/// The first remedy in each poll of a pinned workload with one fault, with its second, while nobody acts.
+pub(crate) fn first_remedies(seed: u64) -> Vec<(i64, &'static str)> {
+    let mut workload = Workload::pinned(seed, || Workload::with_one_fault(seed));
+    let (mut observer, mut remedies) = (Observer::default(), Vec::new());
+    while workload.simulation.seconds() < workload.faults[0].from + 2 * WAIT {
+        workload.run(workload.simulation.poll_seconds);
+        let group = observer.poll(&workload.simulation, true);
+        remedies.extend(group.advice().first().map(|advice| (workload.simulation.seconds(), advice.remedy)));
+    }
+    remedies
 }
 
 impl Followed {
@@ -115,7 +123,8 @@ impl Followed {
             let Some(advice) = advice.filter(|advice| advice.remedy != "await_effect") else { continue };
             followed.steps.push(advice.remedy);
             let causes = true_causes(&workload, fault);
-            let named = [name(advice, "cause").or(Some(advice.remedy)), name(advice, "alternative")];
+            let (cause, alternative) = (name(advice, "cause"), name(advice, "alternative"));
+            let named = [cause.as_deref().or(Some(advice.remedy)), alternative.as_deref()];
             if named.into_iter().flatten().any(|it| causes.contains(&it)) {
                 followed.named_by = Some(followed.steps.len());
             }

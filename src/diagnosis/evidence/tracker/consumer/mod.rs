@@ -281,6 +281,15 @@ impl ConsumerTracker {
             .for_each(|(fit, own)| fit.add_commit_sample(own, all - own, seconds));
     }
 
+    fn is_equally_fast_in_its_partitions(&self) -> bool {
+        let mut compared = self
+            .processing_time_by_partition
+            .iter()
+            .filter_map(ProcessingTimeRegression::costs_no_more_than_others)
+            .peekable();
+        compared.peek().is_some() && compared.all(|is_ordinary| is_ordinary)
+    }
+
     /// The partitions whose records take the consumer longer than its other records, each with its speed in records per
     /// second.
     pub(super) fn slow_to_process_partitions(&self) -> impl Iterator<Item = (&Name, i32, f64)> {

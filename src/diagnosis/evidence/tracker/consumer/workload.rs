@@ -42,6 +42,8 @@ pub(crate) struct MemberProgress {
     pub pace_change: Option<PaceChange>,
     /// Whether it has a backlog although its last commit in each partition, after a long pause, reached the log end.
     pub commits_rarely_at_log_end: bool,
+    /// Whether it was seen to work on a backlog in several partitions, and none of them takes it much longer.
+    pub is_equally_fast_in_its_partitions: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -123,7 +125,11 @@ impl Workload {
         Self {
             demand: Demand { backlog, input, speed_limit: None },
             cycle_input: consumer.trend.cycle_input.clone().map(Box::new),
-            progress: MemberProgress { commits_rarely_at_log_end, ..speeds.progress },
+            progress: MemberProgress {
+                commits_rarely_at_log_end,
+                is_equally_fast_in_its_partitions: consumer.tracker.is_equally_fast_in_its_partitions(),
+                ..speeds.progress
+            },
             ..speeds
         }
     }

@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
 
 use super::*;
-use crate::diagnosis::cause::Figure;
 use crate::diagnosis::evidence::Reset;
 use crate::diagnosis::evidence::limits::rule_book::GroupRule;
 use crate::diagnosis::monitor::{Preferences, SavedState};
@@ -43,11 +42,8 @@ fn monitor_for(scenario: &Scenario, saved: Option<SavedState>) -> Monitor {
 
 /// A count in the group's advice from this remedy; zero if there is none.
 fn figure(group: &GroupView, remedy: &str, name: &str) -> i64 {
-    let advice = group.advice().iter().filter(|advice| advice.remedy == remedy);
-    match advice.flat_map(|advice| &advice.found.figures).find(|(own, _)| *own == name) {
-        Some((_, Figure::Count(count))) => *count as i64,
-        _ => 0,
-    }
+    let mut advice = group.advice().iter().filter(|advice| advice.remedy == remedy);
+    advice.find_map(|advice| advice.figures().get(name)?.as_i64()).unwrap_or(0)
 }
 
 /// Where the printed resets put each log that they name, by its index.

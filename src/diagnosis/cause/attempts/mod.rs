@@ -7,12 +7,17 @@
 //! Timeouts show only in `__consumer_offsets`, or in a KIP-848 group's configuration. Without those, a raised timeout
 //! looks like a plain restart.
 
+mod effect;
+pub(super) mod forecast;
+pub(super) mod pending;
+
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::ExplainedGroup;
-use crate::diagnosis::evidence::{ObservedGroup, PartitionView, SkipCause};
-use crate::diagnosis::plan::MissedForecast;
+use self::forecast::MissedForecast;
+use super::{Advice, ExplainedGroup, catalog};
+use crate::diagnosis::evidence::{Direction, Drain, ObservedGroup, PartitionView, SkipCause};
+use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{Change, DepartureCause, DepartureEvidence, GroupEventKind};
 use crate::diagnosis::tuning::{COMPLETE, PATIENCE};
@@ -104,6 +109,28 @@ impl Attempt {
     }
 }
 
+impl Step {
+    /// Whether the step can cure the cause that the advice names. If not, it is no news that it did not help.
+    pub(super) fn could_cure(&self, cause: &Advice) -> bool {
+        use catalog::{
+            BROKER_TROUBLE, CRASH_LOOP, HOT_PARTITION, MORE_MEMBERS, NO_INPUT, NO_LEADER, OPEN_TRANSACTION,
+            PARTITION_LEFT_BEHIND, SILENT_MEMBERS, SKEWED_LAG, STUCK_RECORD,
+        };
+        let is_one_of = |remedies: &[super::Remedy]| remedies.iter().any(|remedy| cause.is_from_remedy(remedy));
+        let is_stop = is_one_of(&[STUCK_RECORD, PARTITION_LEFT_BEHIND, SILENT_MEMBERS, CRASH_LOOP]);
+        match self {
+            _ if is_one_of(&[NO_LEADER, NO_INPUT, OPEN_TRANSACTION, BROKER_TROUBLE]) => false,
+            // A new version can mend anything in the consumers.
+            Self::Members(change) if change.replaces_all_members() || change.members.0 == 0 => true,
+            Self::Members(change) if change.replaced > 0 => {
+                change.members.1 > change.members.0 || !is_one_of(&[MORE_MEMBERS, SKEWED_LAG, HOT_PARTITION])
+            }
+            Self::Members(_) | Self::Partitions(_) => !is_stop,
+            Self::Timeout { .. } | Self::Reset => true,
+        }
+    }
+}
+
 impl Timeout {
     pub(crate) fn title(self) -> &'static str {
         match self {
@@ -186,6 +213,12 @@ impl ExplainedGroup {
         })
     }
 
+    /// False for an attempt that failed, but could not have cured the group's cause anyway.
+    pub(crate) fn is_outcome_telling(&self, attempt: &Attempt) -> bool {
+        attempt.outcome != AttemptOutcome::DidNotHelp(Failure::NoGain)
+            || self.root_cause_advice().is_none_or(|cause| attempt.step.could_cure(cause))
+    }
+
     /// Whether the group's records are no longer late, or it gains on them.
     fn has_turned(&self) -> bool {
         self.judgement.severity > Severity::Warn || self.judgement.verdict == Verdict::CatchingUp
@@ -203,22 +236,62 @@ impl ExplainedGroup {
     }
 
     fn changes_of_members(&self, now: Wall) -> impl Iterator<Item = Attempt> {
-        let last = self.changes.len().saturating_sub(1);
         self.changes.iter().enumerate().filter_map(move |(index, change)| {
-            let missed = self.last_missed_forecast.as_ref().filter(|_| index == last);
-            // Members that went may have crashed. Nothing shows that anyone meant that as a cure.
-            let is_loss = change.members.1 < change.members.0 && change.assignor.is_none() && !change.is_deployment();
-            let outcome = match missed {
-                Some(missed) => AttemptOutcome::DidNotHelp(Failure::MissedForecast(Arc::clone(missed))),
-                None if !change.is_in_open_incident => return None,
-                None if change.has_raised_consume_rate() => AttemptOutcome::Helped,
-                None if is_loss => return None,
-                None if index == last && self.has_turned() => AttemptOutcome::Helped,
-                None if change.after.is_none() && now.since(change.ended) < PATIENCE => AttemptOutcome::Pending,
-                None => AttemptOutcome::DidNotHelp(Failure::NoGain),
-            };
+            let outcome = self.outcome_of(change, index + 1 == self.changes.len(), now)?;
             Some(Attempt { at: change.began, step: Step::Members(change.clone()), outcome })
         })
+    }
+
+    /// `None` if the change was no attempt at a cure.
+    fn outcome_of(&self, change: &Change, is_last: bool, now: Wall) -> Option<AttemptOutcome> {
+        // Members that went may have crashed. Nothing shows that anyone meant that as a cure.
+        let is_loss = change.members.1 < change.members.0 && change.assignor.is_none() && !change.is_deployment();
+        let is_recent = now.since(change.ended) < PATIENCE;
+        if is_last
+            && is_recent
+            && change.is_in_open_incident
+            && self.has_effect(change)
+            && self.is_effect_unclear(change)
+        {
+            return Some(AttemptOutcome::Pending);
+        }
+        Some(match self.last_missed_forecast.as_ref().filter(|_| is_last) {
+            Some(missed) => AttemptOutcome::DidNotHelp(Failure::MissedForecast(Arc::clone(missed))),
+            None if !change.is_in_open_incident => return None,
+            None if change.has_raised_consume_rate() => AttemptOutcome::Helped,
+            None if is_loss => return None,
+            None if is_last && self.has_turned() => AttemptOutcome::Helped,
+            None if is_recent && change.after.is_none() => AttemptOutcome::Pending,
+            None => AttemptOutcome::DidNotHelp(Failure::NoGain),
+        })
+    }
+
+    /// New members without partitions change nothing, and fewer members are no reason to wait.
+    fn has_effect(&self, change: &Change) -> bool {
+        change.members.1 >= change.members.0
+            && (change.replaced > 0 || change.assignor.is_some() || self.owner_counts_if_increased(change).is_some())
+    }
+
+    /// Whether the group neither drains in time since `change`, nor is seen to need another step.
+    fn is_effect_unclear(&self, change: &Change) -> bool {
+        let within = self.advice_context.as_ref().map_or_default(|context| context.target_drain_time);
+        let is_too_slow = match self.drain_at_present_rates() {
+            Drain::In(time) => time > within,
+            drain => drain == Drain::Never,
+        };
+        if self.judgement.severity > Severity::Warn || (self.has_turned() && !is_too_slow) {
+            return false;
+        }
+        let Some(throughput) = change.after else { return true };
+        let owned = self.partitions.iter().filter(|row| row.owner.is_some());
+        let loses = |member: &MemberView| member.direction == Direction::Rising && member.drain.drain == Drain::Never;
+        let holds_its_own = !self.has_turned()
+            && self.last_missed_forecast.is_none()
+            && self.members.iter().any(|member| matches!(member.direction, Direction::Flat | Direction::Falling))
+            && !self.members.iter().any(loses);
+        // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would
+        // advise yet another plan, although the group gains as a whole.
+        throughput > owned.filter_map(PartitionView::produce_rate).sum() && (change.assignor.is_some() || holds_its_own)
     }
 
     /// Each time that a timeout was raised after members had exceeded it.

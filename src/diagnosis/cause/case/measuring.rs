@@ -29,7 +29,7 @@ impl fmt::Display for AwaitedCommit {
 
 impl ExplainedGroup {
     /// The late members, by index.
-    pub(super) fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
+    pub(in crate::diagnosis::cause) fn late_members(&self) -> impl Iterator<Item = usize> + Clone {
         (0..self.members.len()).filter(|member| self.is_late_member(*member))
     }
 
@@ -38,11 +38,14 @@ impl ExplainedGroup {
     }
 
     /// Whether the partition has a backlog that is half way to the limit or beyond.
-    pub(super) fn has_old_backlog(&self, row: &PartitionView) -> bool {
+    pub(in crate::diagnosis::cause) fn has_old_backlog(&self, row: &PartitionView) -> bool {
         row.has_backlog() && row.least_record_age() > self.thresholds.time_lag / 2
     }
 
-    pub(super) fn partitions_of(&self, member: usize) -> impl Iterator<Item = &PartitionView> + Clone {
+    pub(in crate::diagnosis::cause) fn partitions_of(
+        &self,
+        member: usize,
+    ) -> impl Iterator<Item = &PartitionView> + Clone {
         self.members[member].partitions.iter().flatten().filter_map(|index| self.partitions.get(*index))
     }
 
@@ -52,7 +55,7 @@ impl ExplainedGroup {
     }
 
     /// Whether the speeds of most late members are conclusive. In a large group, one of them always takes longer.
-    pub(super) fn are_late_members_measured(&self) -> bool {
+    pub(in crate::diagnosis::cause) fn are_late_members_measured(&self) -> bool {
         // A member whose records have no age yet may be as late as any, and must not pass for one that keeps up.
         let late = self.late_members();
         let is_undated = |row: &PartitionView| row.has_backlog() && row.known_record_age().is_none();

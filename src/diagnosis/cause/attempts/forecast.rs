@@ -1,17 +1,15 @@
 //! Checks forecasts against reality. When a group gets another assignor or more members, this file compares the result
 //! with lagtop's forecast for that change: which partitions it would separate, and when they would catch up.
 
-use std::collections::HashMap;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::solver::Solver;
-use super::{HeldPlan, Question};
-use crate::assign::{Assignor, TopicPartition};
+use crate::assign::Assignor;
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::{Drain, ObservedGroup, PartitionView};
 use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::plan::{ChangeForecast, HeldPlan, RecoveringPartition};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{COMMIT_GRACE, COMPLETE, MAX_GAP_WITHIN_ROLLOUT, RATE_RISE_FACTOR};
 use crate::model::figures::rate;
@@ -54,29 +52,6 @@ struct GroupBeforeChange {
     backlog: u128,
     /// When the group's last rebalance before this poll ended.
     last_rebalance_ended_at: Option<Wall>,
-}
-
-/// What lagtop forecast for one change of the assignor or of the member count.
-#[derive(Debug, Clone)]
-struct ChangeForecast {
-    assignor: Assignor,
-    /// The late partitions that were forecast to catch up, the busiest first.
-    recovering_partitions: Vec<RecoveringPartition>,
-    /// The forecast time until all the recovering partitions have caught up.
-    drain_time: Duration,
-    /// The total produce rate at the time of the forecast, in records per second.
-    total_produce_rate: f64,
-}
-
-/// A late partition that was forecast to catch up after a change.
-#[derive(Debug, Clone)]
-struct RecoveringPartition {
-    topic: Name,
-    partition: i32,
-    /// The index of the member that owned the partition before the change.
-    old_owner: usize,
-    /// The index of the member that owns the partition in the forecast.
-    new_owner: usize,
 }
 
 /// A forecast that did not come true after the group changed its assignor or its member count.
@@ -158,18 +133,19 @@ impl ForecastTracker {
             return;
         }
         self.rollout_end_and_forecast.take_if(|(ended, _)| *ended != change.ended);
-        let (_, Some(promise)) =
-            self.rollout_end_and_forecast.get_or_insert_with(|| (change.ended, before.forecast_for_change(basis)))
+        let (_, Some(forecast)) = self
+            .rollout_end_and_forecast
+            .get_or_insert_with(|| (change.ended, before.held_plan.forecast_change(&before.basis, basis)))
         else {
             return;
         };
         let growth = (self.peak_backlog_in_rollout as f64 / before.backlog.max(1) as f64).max(1.0);
         let drain_time =
-            Duration::try_from_secs_f64(promise.drain_time.as_secs_f64() * growth).unwrap_or(Duration::MAX);
+            Duration::try_from_secs_f64(forecast.drain_time.as_secs_f64() * growth).unwrap_or(Duration::MAX);
         let deadline = drain_time.saturating_mul(DRAIN_TIME_FACTOR_TO_COUNT_AS_MISS).saturating_add(COMPLETE);
         let time_left = deadline.saturating_sub(now.since(change.ended));
         let (mut late, mut is_open) = (Vec::new(), false);
-        for cured in &promise.recovering_partitions {
+        for cured in &forecast.recovering_partitions {
             let Some(owner) =
                 cured.find_in_group(group).filter(|row| row.signs.owner_trend.is_some()).and_then(|row| row.owner)
             else {
@@ -191,60 +167,18 @@ impl ForecastTracker {
         }
         // A poll without a drain time neither confirms nor refutes the forecast.
         if !late.is_empty() || !is_open {
-            self.missed_forecast = promise.miss_reason(&late, change, basis).map(|miss| {
+            self.missed_forecast = forecast.miss_reason(&late, change, basis).map(|miss| {
                 // The total cannot show what one more member did in a group that lacked only a few per cent.
-                let was_to_show =
-                    change.before.is_some_and(|before| promise.total_produce_rate > RATE_RISE_FACTOR * before);
+                let was_to_show = change.before.is_some_and(|before| forecast.total_input > RATE_RISE_FACTOR * before);
                 let has_scaled_in_vain =
                     change.members.1 > change.members.0 && was_to_show && matches!(miss, MissReason::NoFaster { .. });
                 Arc::new(MissedForecast {
-                    forecast_drain_time: promise.drain_time,
+                    forecast_drain_time: forecast.drain_time,
                     reason: miss,
                     was_scale_out_ineffective: has_scaled_in_vain,
                 })
             });
         }
-    }
-}
-
-impl GroupBeforeChange {
-    /// Forecasts the scale-out or assignor switch that turned this snapshot into the group `after`. `None` if the
-    /// change is not one of lagtop's options, or was not expected to let any partition catch up.
-    fn forecast_for_change(&self, after: &Basis) -> Option<ChangeForecast> {
-        let (basis, assignor) = (&*self.basis, after.current_assignor()?);
-        let added = after.input.members.len().checked_sub(basis.input.members.len())?;
-        if added == 0 && basis.current_assignor() == Some(assignor) {
-            return None;
-        }
-        let review = self.held_plan.options_with_forecasts(basis);
-        let solver =
-            Solver::new(basis, Some(&review.search_result)).with_rating_settings(self.held_plan.rating_settings);
-        let forecast = solver.solve(&Question { members: added.try_into().ok()?, ..Question::of(assignor) }).ok()?;
-        let old_owners = basis.input.members.iter().enumerate();
-        let old_owners: HashMap<TopicPartition, usize> =
-            old_owners.flat_map(|(index, member)| member.owned.iter().map(move |tp| (*tp, index))).collect();
-        let (mut cured, mut time) = (Vec::new(), Duration::ZERO);
-        for (new_owner, drain) in solver.member_drains_except_hot_partitions(&forecast).enumerate() {
-            let Drain::In(own_time) = drain else { continue };
-            time = time.max(own_time);
-            for tp in forecast.assignment.members[new_owner].iter().filter(|tp| basis.pace.backlog(**tp) > 0) {
-                let Some(&old_owner) = old_owners.get(tp) else { continue };
-                let (topic, partition) =
-                    (basis.input.topics[tp.topic as usize].name.clone(), tp.partition.try_into().ok()?);
-                cured.push((
-                    basis.pace.written(*tp).unwrap_or(0.0),
-                    RecoveringPartition { topic, partition, old_owner, new_owner },
-                ));
-            }
-        }
-        cured.sort_by(|(a, _), (b, _)| b.total_cmp(a));
-        let cured: Vec<RecoveringPartition> = cured.into_iter().map(|(_, cured)| cured).collect();
-        (!cured.is_empty()).then(|| ChangeForecast {
-            assignor,
-            recovering_partitions: cured,
-            drain_time: time,
-            total_produce_rate: total_produce_rate(basis),
-        })
     }
 }
 
@@ -266,9 +200,9 @@ impl ChangeForecast {
             pair.sort();
             return Some(MissReason::KeptTogether(self.assignor, pair));
         }
-        let (input, now) = (total_produce_rate(after), change.after?);
-        Some(if input > RATE_RISE_FACTOR * self.total_produce_rate {
-            MissReason::InputRose { before: self.total_produce_rate, now: input }
+        let (input, now) = (after.total_input(), change.after?);
+        Some(if input > RATE_RISE_FACTOR * self.total_input {
+            MissReason::InputRose { before: self.total_input, now: input }
         } else if now > RATE_RISE_FACTOR * change.before? {
             MissReason::TooLittleFaster { before: change.before?, now }
         } else {
@@ -283,10 +217,6 @@ impl RecoveringPartition {
             group.partitions.binary_search_by(|row| (&row.topic, row.partition).cmp(&(&self.topic, self.partition)));
         group.partitions.get(index.ok()?)
     }
-}
-
-fn total_produce_rate(basis: &Basis) -> f64 {
-    basis.pace.written.iter().flatten().flatten().sum()
 }
 
 /// Formats as `was to clear the lag in 2m, but roundrobin kept orders-1 and orders-2 together`.
@@ -315,17 +245,17 @@ mod tests {
     #[test]
     fn a_miss_is_blamed_on_the_input_before_the_throughput() {
         let cured = RecoveringPartition { topic: "orders".into(), partition: 0, old_owner: 0, new_owner: 1 };
-        let promise = ChangeForecast {
+        let forecast = ChangeForecast {
             assignor: Assignor::Range,
             recovering_partitions: Vec::new(),
             drain_time: COMPLETE,
-            total_produce_rate: 100.0,
+            total_input: 100.0,
         };
         let miss = |input: f64, output: f64| {
             let mut after = Basis::default();
             after.pace.written = vec![vec![Some(input)]];
             let change = Change { before: Some(80.0), after: Some(output), ..Change::default() };
-            promise.miss_reason(&[(&cured, 1)], &change, &after)
+            forecast.miss_reason(&[(&cured, 1)], &change, &after)
         };
         assert_eq!(miss(200.0, 120.0), Some(MissReason::InputRose { before: 100.0, now: 200.0 }));
         assert_eq!(miss(102.0, 100.0), Some(MissReason::TooLittleFaster { before: 80.0, now: 100.0 }));
