@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::monitor::Monitor;
-use crate::diagnosis::plan::{PlanOption, PlannedChange};
+use crate::diagnosis::plan::{Caveat, PlanOption, PlannedChange};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::GroupView;
 use crate::input::recording::Stream;
@@ -101,6 +101,8 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             _ => &["draining", "broker_trouble"],
         })
     };
+    let checks_member_first = primary().any(|advice| advice.suspect() == Some("slow_member"))
+        && group.plan_options().caveat() == Some(Caveat::NeedsCheckFirst);
     let on_chart = format!("It reads {}/s; {}/s arrive", rate(group.rates.consumed), rate(group.rates.written));
     let rules = [
         (why.contains("It reads") && !why.contains(&on_chart), "Why and the chart have different rates"),
@@ -136,7 +138,9 @@ fn contradiction(group: &GroupView, said: &Summary) -> Option<&'static str> {
             "Do ignores Why",
         ),
         (
-            first_option.is_some_and(PlannedChange::targets_slow_member) && count(&["slow_member"]) == 0,
+            first_option.is_some_and(PlannedChange::targets_slow_member)
+                && count(&["slow_member"]) == 0
+                && !checks_member_first,
             "only the plan blames a member",
         ),
         (
