@@ -29,7 +29,7 @@ impl ExplainedGroup {
         furthest_behind(member.partitions.iter().flatten().filter_map(|index| self.partitions.get(*index)))
     }
 
-    fn partition_named_by_cause(&self) -> Option<usize> {
+    pub(crate) fn partition_named_by_cause(&self) -> Option<usize> {
         let named = self.root_cause_advice()?.found.cause.partition()?;
         self.partitions.iter().position(|row| (&row.topic, row.partition) == named)
     }

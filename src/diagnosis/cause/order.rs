@@ -6,7 +6,7 @@ use super::remedies::{
     assignment, checking, departures, losses, members, observed, offsets, partitions, producers, recurring, restarted,
     retention, shared, slowness, stop_timing, stopped, unexplained, waiting,
 };
-use super::symptoms::{Commits, Place, Symptoms};
+use super::symptoms::{BacklogScope, Commits, Symptoms};
 use super::{Advice, Answer, Case, Found, Remedy, RequiredData, SupportingFactKind, catalog, table};
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -188,15 +188,18 @@ impl Case<'_> {
         if self.judgement.severity > Severity::Warn && self.is_recovering() {
             return wait();
         }
-        let symptoms = Symptoms::measure(self);
-        let of_table = || self.to_cause(self.to_advice(table::look_up(self, &symptoms)?)?, CauseProvenance::Inferred);
-        let mut step = match (pending_disturbance(self), symptoms.commits, symptoms.place) {
-            (Some(_), ..) => wait()?,
+        let standstill = Symptoms::of_stop(self);
+        let of_table = || {
+            let symptoms = standstill.clone().unwrap_or_else(|| Symptoms::of_moving_commits(self));
+            self.to_cause(self.to_advice(table::look_up(self, symptoms)?)?, CauseProvenance::Inferred)
+        };
+        let mut step = match (pending_disturbance(self), standstill.as_ref().map(|stop| (stop.commits, stop.scope))) {
+            (Some(_), _) => wait()?,
             // The recovery of the other partitions does not move this commit.
-            (None, Commits::StandStill, _) | (None, Commits::Unknown, Place::Partition(_)) => {
+            (None, Some((Commits::StandStill, _) | (Commits::Unknown, BacklogScope::Partition(_)))) => {
                 of_table().or_else(wait)?
             }
-            (None, ..) => wait().or_else(of_table)?,
+            (None, _) => wait().or_else(of_table)?,
         };
         if !step.is_from_remedy(&catalog::AWAIT_EFFECT)
             || self.member_with_new_pace().is_some()

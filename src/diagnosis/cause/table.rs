@@ -2,18 +2,17 @@
 //! explanation names the cause. The others say that it is unknown, with their suspects and the check that tells them apart.
 
 use super::remedies::{offsets, overload, slowness, stopped, unexplained};
+use super::symptoms::BacklogScope::{AllMembers, Partition, ScatteredPartitions, SomeMembers};
 use super::symptoms::Commits::{Move, StandStill};
-use super::symptoms::Place::{AllMembers, Partition, ScatteredPartitions, SomeMembers};
-use super::symptoms::shift::Shift::{
+use super::symptoms::shift::RateShift::{
     FewerMembers, Load, SlowerOnItsRecords, SlowerSinceDeployment, SlowerThanBefore, SlowerThanPeers, Unclear,
 };
-use super::symptoms::{Commits, Place, Symptoms};
+use super::symptoms::{BacklogScope, Commits, Symptoms};
 use super::{Answer, Case};
 
 /// `None` if the cell has nothing to say, as for an overload that no option cures. No other cell is tried then.
-pub(super) fn look_up(case: &Case<'_>, symptoms: &Symptoms) -> Option<Answer> {
-    let Symptoms { place, commits, shift } = symptoms.clone();
-    match (place, commits, shift) {
+pub(super) fn look_up(case: &Case<'_>, Symptoms { scope, commits, shift }: Symptoms) -> Option<Answer> {
+    match (scope, commits, shift) {
         (Partition(_), StandStill, _) => offsets::stuck_record(case),
         (ScatteredPartitions, StandStill, _) => unexplained::quota_or_stuck_records(case),
         (SomeMembers | AllMembers, StandStill, _) => stopped::silent_members(case),
@@ -25,12 +24,14 @@ pub(super) fn look_up(case: &Case<'_>, symptoms: &Symptoms) -> Option<Answer> {
         (_, Move, SlowerSinceDeployment(change, fall)) => Some(slowness::slow_deployment(case, &change, fall)),
         (Partition(index), Move, SlowerOnItsRecords(speed)) => Some(slowness::costly_records(case, index, speed)),
         (SomeMembers, Move, SlowerThanPeers(slow)) => Some(slowness::slow_member(case, slow)),
-        (Place::Unknown, Move, SlowerThanPeers(slow)) => Some(slowness::member_or_its_records(case, slow)),
+        (BacklogScope::Unknown, Move, SlowerThanPeers(slow)) => Some(slowness::member_or_its_records(case, slow)),
         (SomeMembers, Move, SlowerThanBefore(slowdown)) => slowness::members_or_what_they_call(case, slowdown),
-        (AllMembers | Place::Unknown, Move, SlowerThanBefore(slowdown)) => Some(slowness::shared_limit(case, slowdown)),
+        (AllMembers | BacklogScope::Unknown, Move, SlowerThanBefore(slowdown)) => {
+            Some(slowness::shared_limit(case, slowdown))
+        }
 
-        (_, Move, Load) => overload::cure(case, place),
-        (_, Move, Unclear(doubt)) => overload::check_before_cure(case, place, &doubt),
+        (_, Move, Load) => overload::cure(case, scope),
+        (_, Move, Unclear(doubt)) => overload::check_before_cure(case, scope, &doubt),
 
         _ => None,
     }

@@ -165,10 +165,11 @@ fn a_burst_in_a_long_batch_is_no_overload() {
 fn a_slow_member_is_named_with_every_client_and_never_stopped() {
     for client in ["aio", "ck", "go", "js", "kp"] {
         let name = format!("five-clients-off/slow-{client}");
+        // The commits of these two do not show yet that the member is as slow in each of its partitions.
+        let may_be_suspect = ["ck", "kp"].contains(&client);
         throughout(&name, "19:33:25", "19:36:40", |it| {
-            is(it, Verdict::Lagging)
-                && it.advice().len() == 1
-                && super::late_start::names_or_suspects(it, "slow_member")
+            let is_suspect = it.advice().len() == 1 && it.advice()[0].suspect() == Some("slow_member");
+            is(it, Verdict::Lagging) && (remedies(it) == ["slow_member"] || (may_be_suspect && is_suspect))
         });
     }
 }

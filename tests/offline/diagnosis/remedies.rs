@@ -70,11 +70,10 @@ fn the_first_advice_answers_the_verdict() {
     throughout("mirror-target/shipping", "05:08:00", "05:42:00", |it| {
         it.advice().iter().all(|it| it.text().contains("MirrorMaker"))
     });
-    for (group, remedy) in
-        [("hot", "hot_partition"), ("slow", "slow_member"), ("leak", "more_members"), ("skew", "skewed_lag")]
-    {
-        at(group, "05:23:20", |group| super::late_start::names_or_suspects(group, remedy));
+    for (group, remedy) in [("hot", "hot_partition"), ("leak", "more_members"), ("skew", "skewed_lag")] {
+        at(group, "05:23:20", |group| begins_with(group, remedy, ""));
     }
+    at("slow", "05:23:20", |group| super::late_start::names_or_suspects(group, "slow_member"));
 }
 
 #[test]
@@ -116,6 +115,14 @@ fn members_of_equal_speed_are_not_slow() {
     throughout("mixed", "05:21:00", "05:27:20", |group| {
         !advises(group, "slow_member") && !advises(group, "shared_limit")
     });
+    let blames_records = |group: &GroupView| {
+        let suspects = group.advice()[0].figures();
+        begins_with(group, "costly_records", "mixed.video")
+            || ["cause", "alternative"].iter().any(|key| suspects.get(*key).is_some_and(|it| it == "costly_records"))
+    };
+    let polls = super::replay::moments("mixed", "05:21:00", "05:27:20");
+    let blaming = polls.iter().filter(|(_, group)| blames_records(group)).count();
+    assert!(10 * blaming >= 8 * polls.len(), "{blaming} of {}", polls.len());
 }
 
 #[test]

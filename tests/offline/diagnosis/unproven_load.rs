@@ -299,3 +299,11 @@ fn an_ordinary_swing_of_the_input_is_no_proof_of_an_overload() {
     assert_no_cure_for_load(&polls);
     assert!(is_told_to_check_first(polls.last().expect("a poll")));
 }
+
+#[test]
+fn members_that_read_less_than_a_peer_keeps_up_with_are_no_reason_to_scale() {
+    // Two of six members are slow. It takes half a minute until most of their peers show that.
+    super::replay::throughout("opened-two-slow-members/geo-tag", "0", "18:29:00", |group| {
+        group.advice().is_empty() || super::late_start::names_or_suspects(group, "slow_member")
+    });
+}

@@ -116,7 +116,13 @@ impl Step {
             BROKER_TROUBLE, CRASH_LOOP, HOT_PARTITION, MORE_MEMBERS, NO_INPUT, NO_LEADER, OPEN_TRANSACTION,
             PARTITION_LEFT_BEHIND, SILENT_MEMBERS, SKEWED_LAG, STUCK_RECORD,
         };
-        let is_one_of = |remedies: &[super::Remedy]| remedies.iter().any(|remedy| cause.is_from_remedy(remedy));
+        // A step that could have cured either of two suspects tells the user something about them.
+        let causes = match cause.suspect() {
+            Some(suspect) => [suspect, cause.found.alternative.unwrap_or(suspect)],
+            None => [cause.remedy; 2],
+        };
+        let is_one_of =
+            |remedies: &[super::Remedy]| causes.iter().all(|cause| remedies.iter().any(|remedy| remedy.name == *cause));
         let is_stop = is_one_of(&[STUCK_RECORD, PARTITION_LEFT_BEHIND, SILENT_MEMBERS, CRASH_LOOP]);
         match self {
             _ if is_one_of(&[NO_LEADER, NO_INPUT, OPEN_TRANSACTION, BROKER_TROUBLE]) => false,
@@ -274,16 +280,12 @@ impl ExplainedGroup {
 
     /// Whether the group neither drains in time since `change`, nor is seen to need another step.
     fn is_effect_unclear(&self, change: &Change) -> bool {
-        let within = self.advice_context.as_ref().map_or_default(|context| context.target_drain_time);
-        let is_too_slow = match self.drain_at_present_rates() {
-            Drain::In(time) => time > within,
-            drain => drain == Drain::Never,
-        };
+        let is_too_slow =
+            self.advice_context.as_ref().is_some_and(|context| context.drains_too_late(self.drain_at_present_rates()));
         if self.judgement.severity > Severity::Warn || (self.has_turned() && !is_too_slow) {
             return false;
         }
         let Some(throughput) = change.after else { return true };
-        let owned = self.partitions.iter().filter(|row| row.owner.is_some());
         let loses = |member: &MemberView| member.direction == Direction::Rising && member.drain.drain == Drain::Never;
         let holds_its_own = !self.has_turned()
             && self.last_missed_forecast.is_none()
@@ -291,7 +293,7 @@ impl ExplainedGroup {
             && !self.members.iter().any(loses);
         // Under a new assignment, each member's rates need some minutes to forget the old one. Until then they would
         // advise yet another plan, although the group gains as a whole.
-        throughput > owned.filter_map(PartitionView::produce_rate).sum() && (change.assignor.is_some() || holds_its_own)
+        throughput > self.input_of_owned_partitions() && (change.assignor.is_some() || holds_its_own)
     }
 
     /// Each time that a timeout was raised after members had exceeded it.

@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use crate::assign::program::reading::CommitBatch;
-use crate::diagnosis::cause::Case;
 use crate::diagnosis::cause::input_past::MemberPast;
 use crate::diagnosis::cause::lag_rise::RiseCause;
+use crate::diagnosis::cause::{AdviceContext, Case, ExplainedGroup};
 use crate::diagnosis::evidence::{Direction, Drain, PartitionView};
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::tuning::{
@@ -254,27 +254,33 @@ impl Case<'_> {
 /// Whether the group has kept up with the current produce rate before, with at most as many members as it has now. If
 /// so, the lag is not caused by a scale-in.
 pub(in crate::diagnosis::cause) fn handled_load_with_as_few_members(case: &Case<'_>) -> bool {
-    let input: f64 = case
-        .partitions
-        .iter()
-        .filter(|partition| partition.owner.is_some())
-        .filter_map(PartitionView::produce_rate)
-        .sum();
+    let input = case.input_of_owned_partitions();
     let as_few = case.changes.iter().filter(|change| (1..=case.members.len()).contains(&change.members.0));
     input > 0.0 && as_few.filter_map(|change| change.before).any(|read| RATE_RISE_FACTOR * read >= input)
 }
 
-pub(in crate::diagnosis::cause) fn drains_too_late(case: &Case<'_>, drain: Drain) -> bool {
-    match drain {
-        Drain::Never => true,
-        Drain::In(time) => time > case.context.target_drain_time,
-        _ => false,
+impl ExplainedGroup {
+    /// Records per second.
+    pub(in crate::diagnosis::cause) fn input_of_owned_partitions(&self) -> f64 {
+        self.partitions.iter().filter(|row| row.owner.is_some()).filter_map(PartitionView::produce_rate).sum()
+    }
+}
+
+impl AdviceContext {
+    pub(in crate::diagnosis::cause) fn drains_too_late(&self, drain: Drain) -> bool {
+        match drain {
+            Drain::Never => true,
+            Drain::In(time) => time > self.target_drain_time,
+            _ => false,
+        }
     }
 }
 
 /// Whether the group has a backlog that is known not to drain within `--drain-within`.
 pub(in crate::diagnosis::cause) fn lacks_capacity(case: &Case<'_>) -> bool {
-    case.totals.lag >= MIN_BACKLOG_FOR_CAPACITY && case.is_behind() && drains_too_late(case, case.forecast.drain_time)
+    case.totals.lag >= MIN_BACKLOG_FOR_CAPACITY
+        && case.is_behind()
+        && case.context.drains_too_late(case.forecast.drain_time)
 }
 
 /// Whether the group is behind because its members receive more records than they can read.

@@ -125,7 +125,7 @@ fn may_be_only_skewed(case: &Case<'_>) -> bool {
 }
 
 /// The assignment that would cure an overloaded group, if the group cannot use it.
-fn unusable_balanced_option<'a>(case: &Case<'a>) -> Option<&'a PlanOption> {
+pub(super) fn unusable_balanced_option<'a>(case: &Case<'a>) -> Option<&'a PlanOption> {
     let is_out_of_reach = |option: &&PlanOption| {
         option.obstacle.is_some() && option.outcome == Outcome::InTime && option.added_members == 0
     };
@@ -134,10 +134,6 @@ fn unusable_balanced_option<'a>(case: &Case<'a>) -> Option<&'a PlanOption> {
     } else {
         None
     }
-}
-
-pub(super) fn has_unusable_balanced_option(case: &Case<'_>) -> bool {
-    unusable_balanced_option(case).is_some()
 }
 
 /// The member count to try first: at most twice the current count, and no more than is useful. With 12 partitions, 10

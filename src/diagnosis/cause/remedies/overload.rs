@@ -1,25 +1,25 @@
 //! The answers for members that receive more than they can read: the cheapest cure, or a check before it.
 
 use super::assignment::{advise_on_idle_members_in_overload, skewed_lag};
-use super::capacity::{has_unusable_balanced_option, more_members};
+use super::capacity::{more_members, unusable_balanced_option};
 use super::own_limit::partition_at_its_throughput_limit;
 use super::partitions::hot_partition;
 use super::slowness::EARLIER_OWNERS_HINT;
 use super::unexplained::ask_for_auto_offset_reset_value;
 use crate::diagnosis::cause::case::speed::{RateChange, SpeedSource, is_overloaded};
 use crate::diagnosis::cause::catalog::{
-    HOT_PARTITION, MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG, SLOW_DEPLOYMENT, SMALL_TOPICS_LEAVE_MEMBERS_IDLE,
-    WHERE_TO_LOOK,
+    HOT_PARTITION, MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG, SLOW_DEPLOYMENT, SLOW_MEMBER,
+    SMALL_TOPICS_LEAVE_MEMBERS_IDLE, WHERE_TO_LOOK,
 };
-use crate::diagnosis::cause::symptoms::Place;
+use crate::diagnosis::cause::symptoms::BacklogScope;
 use crate::diagnosis::cause::symptoms::doubt::{Doubt, is_earlier_speed_unseen};
 use crate::diagnosis::cause::{Answer, Case, CauseProvenance, CheckBeforeCure, Found};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::Change;
 use crate::model::figures::{duration, rate};
 
-pub(in crate::diagnosis::cause) fn cure(case: &Case<'_>, place: Place) -> Option<Answer> {
-    let (remedy, found) = cheapest_cure(case, place)?;
+pub(in crate::diagnosis::cause) fn cure(case: &Case<'_>, scope: BacklogScope) -> Option<Answer> {
+    let (remedy, found) = cheapest_cure(case, scope)?;
     // Moving partitions to members with room helps either way.
     let is_in_doubt = [HOT_PARTITION.name, MORE_MEMBERS.name].contains(&remedy.name) && is_earlier_speed_unseen(case);
     if !is_in_doubt {
@@ -30,17 +30,18 @@ pub(in crate::diagnosis::cause) fn cure(case: &Case<'_>, place: Place) -> Option
 }
 
 /// Words the best row of the group's options, or says why none helps.
-fn cheapest_cure(case: &Case<'_>, place: Place) -> Option<Answer> {
+fn cheapest_cure(case: &Case<'_>, scope: BacklogScope) -> Option<Answer> {
     let hot = partition_at_its_throughput_limit(case).or_else(|| {
-        if let Place::Partition(index) = place { hot_partition(case, &case.partitions[index]) } else { None }
+        if let BacklogScope::Partition(index) = scope { hot_partition(case, &case.partitions[index]) } else { None }
     });
     if let Some(found) = hot {
         return Some((&HOT_PARTITION, found));
     }
     // Which option is best then depends on whether the group will read its partitions without a commit.
     let is_uneven = case.member_speeds.owners.iter().any(|owner| !owner.is_behind);
-    if let Some(found) =
-        ask_for_auto_offset_reset_value(case).filter(|_| is_uneven && case.judgement.severity <= Severity::Warn)
+    if is_uneven
+        && case.judgement.severity <= Severity::Warn
+        && let Some(found) = ask_for_auto_offset_reset_value(case)
     {
         return Some((&WHERE_TO_LOOK, found));
     }
@@ -52,13 +53,17 @@ fn cheapest_cure(case: &Case<'_>, place: Place) -> Option<Answer> {
     }
     let found = more_members(case)?;
     // The group has enough capacity, but no other way to part its busy partitions.
-    let is_skew = found.advised_option.is_some() && has_unusable_balanced_option(case);
+    let is_skew = found.advised_option.is_some() && unusable_balanced_option(case).is_some();
     Some((if is_skew { &SKEWED_LAG } else { &MORE_MEMBERS }, found))
 }
 
 /// A check whether the members have slowed down, with the cure of the overload as the step after it.
-pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, place: Place, doubt: &Doubt) -> Option<Answer> {
-    let cure = cheapest_cure(case, place);
+pub(in crate::diagnosis::cause) fn check_before_cure(
+    case: &Case<'_>,
+    scope: BacklogScope,
+    doubt: &Doubt,
+) -> Option<Answer> {
+    let cure = cheapest_cure(case, scope);
     if cure.is_none() && !is_overloaded(case) {
         return None;
     }
@@ -80,9 +85,13 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, place: Pla
         Doubt::Deployment(ref change) => {
             let load =
                 if case.produce_rate_rise_event().is_some() { "Its input rose" } else { "More arrives than it reads" };
-            let also = if change.is_deployment() { "it was also deployed" } else { "all members also left and joined" };
+            let also = if change.is_deployment() { "it was also deployed" } else { "members also left and joined" };
             let why = format!("{load}, but {also} {} ago", duration(case.now.since(change.ended)));
             Found::from_cause_and_action(why, time_per_record)
+        }
+        Doubt::FasterPeer { late, peer } => {
+            let why = format!("Late members read {}, and another keeps up with {}", rate(late), rate(peer));
+            Found::from_cause_and_action(why, "Check whether the late members are slow, or their records cost more")
         }
         // Without a sentence of its own, the summary gives the measured rates.
         Doubt::NoRise | Doubt::UnknownPast => {
@@ -91,7 +100,11 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, place: Pla
         }
     };
     let check = case.with_quota_hint(check);
-    let suspect = if matches!(doubt, Doubt::Deployment(_)) { &SLOW_DEPLOYMENT } else { &SHARED_BOTTLENECK };
+    let suspect = match doubt {
+        Doubt::Deployment(_) => &SLOW_DEPLOYMENT,
+        Doubt::FasterPeer { .. } => &SLOW_MEMBER,
+        Doubt::Fall(..) | Doubt::NoRise | Doubt::UnknownPast => &SHARED_BOTTLENECK,
+    };
     let Some((remedy, cure)) = cure.filter(|(remedy, _)| remedy.name != WHERE_TO_LOOK.name) else {
         let check = check.with_appended_sentence("If not, it needs more members or another assignment.");
         return Some((&WHERE_TO_LOOK, check.with_cause_and_alternative(suspect, &MORE_MEMBERS)));
@@ -116,10 +129,10 @@ pub(in crate::diagnosis::cause) fn check_before_cure(case: &Case<'_>, place: Pla
 pub(in crate::diagnosis::cause) fn restore_lost_members(case: &Case<'_>, loss: &Change) -> Answer {
     let (before, ago) = (loss.members.0, duration(case.now.since(loss.ended)));
     let why = format!("{before} members became {} after a change {ago} ago", case.members.len());
-    let place = case.where_to_check_status_or("their logs");
+    let where_to_check = case.where_to_check_status_or("their logs");
     let found = Found::from_cause_and_action(
         why,
-        format!("Go back to at least {before} members, and check {place} for failures"),
+        format!("Go back to at least {before} members, and check {where_to_check} for failures"),
     );
     let found = found.with_triggering_event(case.member_loss_event());
     let found = Found { cause_provenance: Some(CauseProvenance::Observed), ..found };

@@ -1,7 +1,7 @@
 //! The remedy for a partition that lags because of [a throughput limit of its
 //! own](crate::diagnosis::forecast::partition_limits), and not because its member is at capacity.
 
-use crate::diagnosis::cause::case::speed::{drains_too_late, is_overloaded};
+use crate::diagnosis::cause::case::speed::is_overloaded;
 use crate::diagnosis::cause::catalog::{MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG};
 use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::cause::{Case, Found};
@@ -21,8 +21,7 @@ pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case
     let input = |limit: &PartitionSpeedLimit| basis.pace.written(limit.partition).unwrap_or(0.0);
     let stays_late = |limit: &&PartitionSpeedLimit| {
         backlog(limit) > 0
-            && drains_too_late(
-                case,
+            && case.context.drains_too_late(
                 Demand { backlog: backlog(limit) as f64, input: Some(input(limit)), speed_limit: None }
                     .drain_time_at(limit.per_second),
             )

@@ -137,7 +137,12 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
 pub(in crate::diagnosis::cause) fn shared_limit(case: &Case<'_>, Slowdown { fall, source, .. }: Slowdown) -> Answer {
     let (before, now) = (rate(fall.before), rate(fall.now));
     if source != Some(SpeedSource::Timestamps) {
-        let evidence = format!("all members slowed together, from {before} to {now}");
+        let (late, owners) = (case.member_speeds.lagging_owners().count(), case.member_speeds.owners.len());
+        let evidence = if (1..owners).contains(&late) {
+            format!("{late} of {owners} members slowed together, from {before} to {now}")
+        } else {
+            format!("all members slowed together, from {before} to {now}")
+        };
         return check_shared_limit_before_scaling(case, &evidence, Some(fall));
     }
     let why = format!("Its members became slower, or fewer: the late ones read {now}, down from at least {before}");
@@ -207,14 +212,20 @@ pub(in crate::diagnosis::cause) fn members_or_what_they_call(case: &Case<'_>, sl
         }
         None => {
             let (late, owners) = (case.member_speeds.lagging_owners(), case.member_speeds.owners.len());
-            let (first, count) = (late.clone().next()?.member_index, late.count());
+            let (first, count) = (late.clone().next()?.member_index, late.clone().count());
+            // Several members at once rarely have slow hosts, but they often share a topic that the others lack.
+            let (other_fault, alternative) = if late.clone().all(|owner| owner.reads_single_topic) {
+                ("their hosts are slow", &SLOW_MEMBER)
+            } else {
+                ("one topic's records cost more", &COSTLY_RECORDS)
+            };
             let whose = if slowdown.source.is_some() { "their speed" } else { "the group's throughput" };
             let why = format!("{count} of {owners} members are late, and {whose} fell from {before} to {now}");
             let who = format!("{}{}", case.member_name_with_host(first), and_more(count - 1));
-            let action = format!("Take thread dumps of {who}: they wait for something shared, or their hosts are slow");
+            let action = format!("Take thread dumps of {who}: they wait for something shared, or {other_fault}");
             case.with_quota_hint(Found::from_cause_and_action(why, action))
                 .with_names_to_shorten([&case.member_name(Some(first))])
-                .with_cause_and_alternative(&SHARED_BOTTLENECK, &SLOW_MEMBER)
+                .with_cause_and_alternative(&SHARED_BOTTLENECK, alternative)
         }
     };
     let is_by_timestamps = slowdown.source == Some(SpeedSource::Timestamps);

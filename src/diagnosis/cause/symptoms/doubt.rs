@@ -4,14 +4,15 @@
 //! database slowed them down from 500. More members or new keys cure only the first. So those steps need evidence that
 //! the load is at fault, and a lack of evidence for a slowdown is none.
 
-use super::Place;
+use super::BacklogScope;
 use crate::diagnosis::cause::Case;
 use crate::diagnosis::cause::case::speed::{MemberSpeed, RateChange, SpeedSource, summed_change};
 use crate::diagnosis::cause::what_changed::TimelineEventKind;
 use crate::diagnosis::evidence::Drain;
+use crate::diagnosis::plan::options::slow_member::SLOW_SPEED_RATIO_TO_CAUGHT_UP_PEER;
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::Change;
-use crate::diagnosis::tuning::{COMPLETE, PATIENCE, RATE_RISE_FACTOR};
+use crate::diagnosis::tuning::{COMPLETE, MAX_GAP_WITHIN_ROLLOUT, PATIENCE, RATE_RISE_FACTOR};
 
 /// A commit leaves out the batch in progress. In a past of fewer batches, that would hide a fall.
 const MIN_BATCHES_IN_PAST: u32 = 20;
@@ -24,22 +25,29 @@ const MIN_RISE_TO_BLAME_LOAD: f64 = 1.5;
 pub(in crate::diagnosis::cause) enum Doubt {
     /// The late members are somewhat below their earlier speed.
     Fall(RateChange, SpeedSource),
-    /// All members were replaced shortly before the lag rose, and nothing compares their speed with the old ones'.
+    /// Members were replaced shortly before the lag rose, and nothing compares their speed with the old ones'.
     Deployment(Change),
+    /// lagtop has not seen the late members keep up, and a peer keeps up with clearly more than they read.
+    FasterPeer { late: f64, peer: f64 },
     /// Timestamps show the past of their input, and it has no rise that would explain the backlog.
     NoRise,
     /// lagtop has hardly seen them keep up, and nothing shows why they no longer do.
     UnknownPast,
 }
 
-pub(super) fn doubt_about_load(case: &Case<'_>, place: Place) -> Option<Doubt> {
-    // A scale-out is a better test than any past, and one that has not helped is a cause by itself.
-    if case.judgement.severity > Severity::Warn || case.last_scale_out().is_some() {
+pub(super) fn doubt_about_load(case: &Case<'_>, scope: BacklogScope) -> Option<Doubt> {
+    // A scale-out is a better test than any past, and one that has not helped is a cause by itself. A rollout that
+    // lagtop saw only a part of may also end with more members, and tests nothing.
+    if case.judgement.severity > Severity::Warn || case.last_scale_out().is_some_and(|change| change.replaced == 0) {
         return None;
     }
+    if let Some(doubt) = slight_fall(case).or_else(|| faster_peer(case)) {
+        return Some(doubt);
+    }
+    let doubt = deployment(case).or_else(|| unseen_onset(case))?;
     // If other members have room, moving partitions helps whether or not the group was faster once. New keys do not.
-    let helps_either_way = || !matches!(place, Place::Partition(_)) && case.is_unevenly_assigned();
-    slight_fall(case).or_else(|| deployment(case).or_else(|| unseen_onset(case)).filter(|_| !helps_either_way()))
+    let helps_either_way = !matches!(scope, BacklogScope::Partition(_)) && case.is_unevenly_assigned();
+    (!helps_either_way).then_some(doubt)
 }
 
 fn slight_fall(case: &Case<'_>) -> Option<Doubt> {
@@ -58,8 +66,27 @@ fn slight_fall(case: &Case<'_>) -> Option<Doubt> {
     Some(Doubt::Fall(of_most.or_else(of_some)?, late().find(|owner| owner.may_have_slowed())?.earlier?.source))
 }
 
+/// One such peer does not prove a slow member, as most of them would, but more members may be the wrong cure.
+fn faster_peer(case: &Case<'_>) -> Option<Doubt> {
+    let speeds = &case.member_speeds;
+    // Records of another topic may cost less.
+    let has_one_topic = case.partitions.first()?.topic == case.partitions.last()?.topic;
+    let late = speeds.lagging_owners().filter_map(|owner| owner.capacity).reduce(f64::max)?;
+    let peer = speeds.owners.iter().filter(|owner| !owner.is_behind).map(|owner| owner.throughput).reduce(f64::max)?;
+    let is_faster = late < SLOW_SPEED_RATIO_TO_CAUGHT_UP_PEER * peer;
+    (has_one_topic && is_faster && !was_seen_keeping_up(case)).then_some(Doubt::FasterPeer { late, peer })
+}
+
 fn deployment(case: &Case<'_>) -> Option<Doubt> {
-    let last = case.changes.last().filter(|last| last.replaces_all_members() && last.precedes_open_incident)?;
+    // The members that were there at the first poll may have been the new ones already.
+    let watched_since = case.rebalances.since;
+    let may_be_end_of_rollout = |change: &Change| {
+        change.replaced > 0 && watched_since.is_some_and(|since| change.began.since(since) <= MAX_GAP_WITHIN_ROLLOUT)
+    };
+    let last = case.changes.last()?;
+    if !(may_be_end_of_rollout(last) || (last.replaces_all_members() && last.precedes_open_incident)) {
+        return None;
+    }
     // A version that has kept up for minutes, until its input rose, is no suspect.
     let has_kept_up = case.produce_rate_rise_event().is_some_and(|rise| rise.at > last.ended.plus(PATIENCE));
     (!has_kept_up && !case.lag_grew_before(last)).then(|| Doubt::Deployment(last.clone()))

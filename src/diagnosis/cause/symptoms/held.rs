@@ -9,8 +9,8 @@ use std::mem::discriminant;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::shift::Shift;
-use super::{Place, Symptoms};
+use super::shift::RateShift;
+use super::{BacklogScope, Symptoms};
 use crate::diagnosis::cause::disturbance::pending_disturbance;
 use crate::diagnosis::cause::{Case, ExplainedGroup, LagForecast};
 use crate::diagnosis::evidence::Drain;
@@ -39,7 +39,10 @@ impl HeldSymptoms {
         if !is_settled || assignment != self.assignment {
             *self = Self { assignment, ..Self::default() };
         }
-        let context = group.advice_context.as_ref().filter(|_| is_settled)?;
+        if !is_settled {
+            return None;
+        }
+        let context = group.advice_context.as_ref()?;
         self.held.take_if(|(_, measured_at)| now.since(*measured_at) > COMPLETE);
         if self.sampled_at.is_none_or(|at| now.since(at) >= SAMPLE_INTERVAL) {
             self.sampled_at = Some(now);
@@ -66,17 +69,17 @@ impl Symptoms {
     /// Suspects are not held, because they must give way to a cause at once. Without a measured fall, a deployment is one.
     fn names_a_cause(&self) -> bool {
         !matches!(
-            (self.place, &self.shift),
-            (_, Shift::SlowerSinceDeployment(_, None))
-                | (Place::Unknown, Shift::SlowerThanPeers(_))
-                | (Place::SomeMembers, Shift::SlowerThanBefore(_))
+            (self.scope, &self.shift),
+            (_, RateShift::SlowerSinceDeployment(_, None))
+                | (BacklogScope::Unknown, RateShift::SlowerThanPeers(_))
+                | (BacklogScope::SomeMembers, RateShift::SlowerThanBefore(_))
         )
     }
 
     /// Whether these confirm `held` with newer figures, or refute it. When all members slow down, one is always the first.
     pub(super) fn replaces(&self, held: &Self) -> bool {
-        let is_alike = (self.place, discriminant(&self.shift), self.shift.sole_slower_member())
-            == (held.place, discriminant(&held.shift), held.shift.sole_slower_member());
-        is_alike || matches!((self.place, &self.shift), (Place::AllMembers, Shift::SlowerThanBefore(_)))
+        let is_alike = (self.scope, discriminant(&self.shift), self.shift.sole_slower_member())
+            == (held.scope, discriminant(&held.shift), held.shift.sole_slower_member());
+        is_alike || matches!((self.scope, &self.shift), (BacklogScope::AllMembers, RateShift::SlowerThanBefore(_)))
     }
 }

@@ -9,17 +9,18 @@ pub(super) mod stop;
 
 use super::Case;
 use crate::diagnosis::plan::SlowMember;
-use shift::Shift;
+use shift::RateShift;
 
 /// Where the backlog is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Place {
+pub(super) enum BacklogScope {
     /// The partition with this index falls behind by itself, whoever owns it.
     Partition(usize),
     /// Many partitions of several members, beside others that go on.
     ScatteredPartitions,
     /// One member, or up to half of them.
     SomeMembers,
+    /// More than half of them.
     AllMembers,
     /// No member is late, or nothing tells a slow member from one of its partitions.
     Unknown,
@@ -37,17 +38,19 @@ pub(super) enum Commits {
 
 #[derive(Debug, Clone)]
 pub(crate) struct Symptoms {
-    pub(super) place: Place,
+    pub(super) scope: BacklogScope,
     pub(super) commits: Commits,
-    pub(super) shift: Shift,
+    pub(super) shift: RateShift,
 }
 
 impl Symptoms {
-    pub(super) fn measure(case: &Case<'_>) -> Self {
-        // Speeds mean nothing without commits.
-        if let Some((place, commits)) = stop::measure(case) {
-            return Self { place, commits, shift: Shift::Unknown };
-        }
+    /// `None` unless a backlog waits for commits. Speeds mean nothing without those.
+    pub(super) fn of_stop(case: &Case<'_>) -> Option<Self> {
+        let (scope, commits) = stop::measure(case)?;
+        Some(Self { scope, commits, shift: RateShift::Unknown })
+    }
+
+    pub(super) fn of_moving_commits(case: &Case<'_>) -> Self {
         let current = Self::of_slowdown(case);
         if let Some(held) = case.context.held_symptoms.as_deref()
             && current.as_ref().is_none_or(|current| !current.replaces(held))
@@ -55,25 +58,30 @@ impl Symptoms {
             return held.clone();
         }
         current.unwrap_or_else(|| {
-            let place = partition::hot_partition(case).map_or_else(|| Place::of_late_members(case), Place::Partition);
-            let load = || doubt::doubt_about_load(case, place).map_or(Shift::Load, Shift::Unclear);
-            Self { place, commits: Commits::Move, shift: if case.are_speeds_known { load() } else { Shift::Unknown } }
+            let scope = partition::hot_partition(case)
+                .map_or_else(|| BacklogScope::of_late_members(case), BacklogScope::Partition);
+            let load = || doubt::doubt_about_load(case, scope).map_or(RateShift::Load, RateShift::Unclear);
+            Self {
+                scope,
+                commits: Commits::Move,
+                shift: if case.are_speeds_known { load() } else { RateShift::Unknown },
+            }
         })
     }
 
     /// `None` unless the members are fewer or slower than they should be. This runs no search for options.
     fn of_slowdown(case: &Case<'_>) -> Option<Self> {
-        let shift = Shift::of_slowdown(case)?;
+        let shift = RateShift::of_slowdown(case)?;
         let sole_member = shift.sole_slower_member();
-        let (place, shift) = match (sole_member.and_then(|member| partition::costly_partition(case, member)), shift) {
-            (Some((partition, speed)), _) => (Place::Partition(partition), Shift::SlowerOnItsRecords(speed)),
-            (None, Shift::SlowerThanPeers(slow)) if !is_member_at_fault(case, slow) => {
-                (Place::Unknown, Shift::SlowerThanPeers(slow))
+        let (scope, shift) = match (sole_member.and_then(|member| partition::costly_partition(case, member)), shift) {
+            (Some((partition, speed)), _) => (BacklogScope::Partition(partition), RateShift::SlowerOnItsRecords(speed)),
+            (None, RateShift::SlowerThanPeers(slow)) if !is_member_at_fault(case, slow) => {
+                (BacklogScope::Unknown, RateShift::SlowerThanPeers(slow))
             }
-            (None, shift) if sole_member.is_some() => (Place::SomeMembers, shift),
-            (None, shift) => (Place::of_late_members(case), shift),
+            (None, shift) if sole_member.is_some() => (BacklogScope::SomeMembers, shift),
+            (None, shift) => (BacklogScope::of_late_members(case), shift),
         };
-        Some(Self { place, commits: Commits::Move, shift })
+        Some(Self { scope, commits: Commits::Move, shift })
     }
 }
 
@@ -82,7 +90,7 @@ fn is_member_at_fault(case: &Case<'_>, slow: SlowMember) -> bool {
     slow.other_slow_members > 0 || case.member_progress(slow.member_index).is_equally_fast_in_its_partitions
 }
 
-impl Place {
+impl BacklogScope {
     fn of_late_members(case: &Case<'_>) -> Self {
         Self::of_members(case.member_speeds.lagging_owners().count(), case.member_speeds.owners.len())
     }

@@ -17,7 +17,10 @@ pub(super) fn costly_partition(case: &Case<'_>, member: usize) -> Option<(usize,
 /// The speed at which a late partition's records are read, if they take longer than others. Either its owner's commits
 /// show that, or it was as slow under its former owner.
 fn costly_records_speed(case: &Case<'_>, row: &PartitionView) -> Option<f64> {
-    let owner = row.owner.filter(|_| row.has_backlog())?;
+    if !row.has_backlog() {
+        return None;
+    }
+    let owner = row.owner?;
     let mut measured = case.context.slow_partition_consume_rates.iter();
     let measured = measured.find(|(topic, partition, _)| (topic, *partition) == (&row.topic, row.partition));
     measured.map(|(.., speed)| *speed).or_else(|| {

@@ -12,7 +12,7 @@ use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{RATE_RISE_FACTOR, SLOW_MEMBER_SPEED_RATIO, THROUGHPUT_DROP_RATIO};
 
 #[derive(Debug, Clone)]
-pub(in crate::diagnosis::cause) enum Shift {
+pub(in crate::diagnosis::cause) enum RateShift {
     /// The members are as fast as ever, and receive more than that.
     Load,
     /// Members left as the lag began to rise, and have not come back.
@@ -38,7 +38,7 @@ pub(in crate::diagnosis::cause) struct Slowdown {
     pub source: Option<SpeedSource>,
 }
 
-impl Shift {
+impl RateShift {
     pub(super) fn of_slowdown(case: &Case<'_>) -> Option<Self> {
         if !case.are_speeds_known {
             return None;
@@ -56,7 +56,7 @@ impl Shift {
     }
 }
 
-fn lost_members(case: &Case<'_>) -> Option<Shift> {
+fn lost_members(case: &Case<'_>) -> Option<RateShift> {
     let speeds = &case.member_speeds;
     if !speeds.is_group_behind || case.judgement.severity > Severity::Warn {
         return None;
@@ -67,10 +67,10 @@ fn lost_members(case: &Case<'_>) -> Option<Shift> {
     change.before?;
     // Members that went are no reason for the others to read at half their speed.
     let have_slowed = speeds.lagging_owners().next().is_some() && speeds.lagging_owners().all(MemberSpeed::has_slowed);
-    (!have_slowed && !handled_load_with_as_few_members(case)).then_some(Shift::FewerMembers(change.clone()))
+    (!have_slowed && !handled_load_with_as_few_members(case)).then_some(RateShift::FewerMembers(change.clone()))
 }
 
-fn slower_since_deployment(case: &Case<'_>) -> Option<Shift> {
+fn slower_since_deployment(case: &Case<'_>) -> Option<RateShift> {
     let speeds = &case.member_speeds;
     let last = case.changes.iter().rfind(|change| change.replaces_all_members() && speeds.is_group_behind)?;
     let fall = last.before.zip(last.after).map(|(before, now)| RateChange { before, now });
@@ -89,17 +89,17 @@ fn slower_since_deployment(case: &Case<'_>) -> Option<Shift> {
     // All members run the new version, so it cannot be what sets one of them apart.
     let is_one_of_many = speeds.sole_lagging_owner().is_some() && case.forecast.slow_member.is_some();
     (fits && !were_faster && !is_one_of_many)
-        .then(|| Shift::SlowerSinceDeployment(last.clone(), fall.or(speeds.throughput_fall)))
+        .then(|| RateShift::SlowerSinceDeployment(last.clone(), fall.or(speeds.throughput_fall)))
 }
 
-fn slower_members(case: &Case<'_>) -> Option<Shift> {
+fn slower_members(case: &Case<'_>) -> Option<RateShift> {
     let speeds = &case.member_speeds;
     let compared = speeds.lagging_owners().filter(|owner| owner.change().is_some()).count();
     let slowed: Vec<&MemberSpeed> = speeds.lagging_owners().filter(|owner| owner.has_slowed()).collect();
     // Members that got more input also seem slower than ever, if they had never been busy before.
     let has_fallen =
         speeds.throughput_fall.is_some() || (2 * slowed.len() > compared && !speeds.has_throughput_risen_with_input);
-    let of_group = |fall| Shift::SlowerThanBefore(Slowdown { sole_member: None, fall, source: None });
+    let of_group = |fall| RateShift::SlowerThanBefore(Slowdown { sole_member: None, fall, source: None });
     // When a shared database recovers, some member always shows it last.
     let unless_last_to_recover = |capacity, shift| match speeds.throughput_fall_during_rise {
         Some(fall) if is_last_to_recover(speeds, capacity, fall) => of_group(fall),
@@ -110,7 +110,7 @@ fn slower_members(case: &Case<'_>) -> Option<Shift> {
         |slow: &SlowMember| case.speed_measurement(slow.member_index).range.is_none_or(|it| !it.has_only_bounds);
     let slowest = case.forecast.slow_member.filter(is_measured);
     if let Some(slow) = slowest.filter(|slow| stands_out_among_peers(speeds, slow, &slowed, has_fallen)) {
-        return Some(unless_last_to_recover(slow.capacity, Shift::SlowerThanPeers(slow)));
+        return Some(unless_last_to_recover(slow.capacity, RateShift::SlowerThanPeers(slow)));
     }
     if !has_fallen {
         return None;
@@ -126,14 +126,14 @@ fn slower_members(case: &Case<'_>) -> Option<Shift> {
     if let Some(member @ (_, capacity)) = sole.and_then(|sole| Some((sole.member_index, sole.capacity?))) {
         let (fall, source) = of_members.or(of_throughput)?;
         let slowdown = Slowdown { sole_member: Some(member), fall, source };
-        return Some(unless_last_to_recover(capacity, Shift::SlowerThanBefore(slowdown)));
+        return Some(unless_last_to_recover(capacity, RateShift::SlowerThanBefore(slowdown)));
     }
     let (fall, source) = of_throughput.or(of_members)?;
     // Members that keep up read only what arrives, so a fall within the noise may be theirs.
     let is_clear = RATE_RISE_FACTOR * fall.now < fall.before
         || !slowed.is_empty()
         || 2 * speeds.lagging_owners().count() > speeds.owners.len();
-    is_clear.then_some(Shift::SlowerThanBefore(Slowdown { sole_member: None, fall, source }))
+    is_clear.then_some(RateShift::SlowerThanBefore(Slowdown { sole_member: None, fall, source }))
 }
 
 /// Whether a member of this `capacity` is still at the pace that all had during `fall`, while others are faster again.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Commits, Place};
+use super::{BacklogScope, Commits};
 use crate::diagnosis::cause::Case;
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -16,35 +16,35 @@ const MIN_LAG_TO_DATE_A_STOP: u64 = 30;
 const MIN_SCATTERED_PARTITIONS: usize = 3;
 
 /// `None` if the commits move, or no backlog waits for them.
-pub(super) fn measure(case: &Case<'_>) -> Option<(Place, Commits)> {
-    let overdue = overdue_commits(case).map(|place| (place, Commits::StandStill));
+pub(super) fn measure(case: &Case<'_>) -> Option<(BacklogScope, Commits)> {
+    let overdue = overdue_commits(case).map(|scope| (scope, Commits::StandStill));
     overdue.or_else(|| {
         let late = case.member_speeds.lagging_owners().count();
         let of_members =
-            || MemberSilence::of(case).map(|_| Place::of_members(late.max(1), case.member_speeds.owners.len()));
-        Some((partition_left_behind(case).map(Place::Partition).or_else(of_members)?, Commits::Unknown))
+            || MemberSilence::of(case).map(|_| BacklogScope::of_members(late.max(1), case.member_speeds.owners.len()));
+        Some((partition_left_behind(case).map(BacklogScope::Partition).or_else(of_members)?, Commits::Unknown))
     })
 }
 
-fn overdue_commits(case: &Case<'_>) -> Option<Place> {
+fn overdue_commits(case: &Case<'_>) -> Option<BacklogScope> {
     let is_about = |rules: &[&Rule]| case.rule_to_answer().is_none_or(|rule| rules.contains(&rule));
     if is_about(&[&rules::STUCK, &rules::REPEATS]) && scattered_partition_count(case).is_some() {
-        return Some(Place::ScatteredPartitions);
+        return Some(BacklogScope::ScatteredPartitions);
     }
     if is_about(&[&rules::REPEATS]) && stop_of_all_polling_members(case).is_some() {
-        return Some(Place::AllMembers);
+        return Some(BacklogScope::AllMembers);
     }
     if is_about(&[&rules::CRASH_LOOP, &rules::REPEATS, &rules::STUCK, &rules::SILENT])
         && let Some(stuck) = StuckCommit::find(case)
     {
-        return case.partitions.element_offset(stuck.partition).map(Place::Partition);
+        return case.partitions.element_offset(stuck.partition).map(BacklogScope::Partition);
     }
     if case.judgement.severity > Severity::Warn || !is_about(&[&rules::SILENT]) {
         return None;
     }
     case.finding_and_worst_partition(&rules::SILENT)?.1.owner?;
     let silent = case.owners_of_matching_partitions(|row| case.has_finding(row, &rules::SILENT)).len().max(1);
-    Some(Place::of_members(silent, case.owners_of_matching_partitions(|_| true).len()))
+    Some(BacklogScope::of_members(silent, case.owners_of_matching_partitions(|_| true).len()))
 }
 
 /// A commit that is overdue although its owner lives, or that successive owners have not moved.
@@ -125,7 +125,10 @@ pub(in crate::diagnosis::cause) fn stop_of_all_polling_members(case: &Case<'_>) 
     let are_all = members >= case.owners_of_matching_partitions(PartitionView::has_backlog).len().max(2)
         && !case.partitions.iter().any(|row| row.signs.moves && row.has_backlog())
         && datable_partitions(case).count() >= members;
-    Some((members, common_record_age(datable_partitions(case)).filter(|_| are_all)?))
+    if !are_all {
+        return None;
+    }
+    Some((members, common_record_age(datable_partitions(case))?))
 }
 
 /// The partitions whose oldest unread record tells when their consumer stopped.
@@ -205,11 +208,14 @@ impl MemberSilence {
     }
 
     fn since_before_start(case: &Case<'_>) -> Option<Self> {
+        if !case.kind.is_consumer() {
+            return None;
+        }
         // If another late member works, this one is more likely in a batch of the same backlog.
         let late = case.member_speeds.lagging_owners().map(|owner| owner.member_index);
         let stops: Vec<(Duration, usize)> =
             late.map(|member| Some((time_since_common_stop(case, member)?, member))).collect::<Option<_>>()?;
-        let (lasting, member) = *stops.iter().min().filter(|_| case.kind.is_consumer())?;
+        let (lasting, member) = *stops.iter().min()?;
         Some(Self::SinceBeforeStart { member, members: stops.len(), lasting })
     }
 

@@ -432,4 +432,10 @@ fn a_change_only_fails_to_help_if_it_could_have_cured_the_cause() {
     assert_eq!(could_cure("more_members"), [true, false, true]);
     assert_eq!(could_cure("open_transaction"), [false; 3]);
     assert_eq!(could_cure("where_to_look"), [true; 3]);
+    let could_cure_either = |first, second| {
+        let found = Found { likelier_cause: Some(first), alternative: Some(second), ..Found::default() };
+        scale_out.could_cure(&Advice { remedy: "where_to_look", source: "", found })
+    };
+    assert!(!could_cure_either("silent_members", "stuck_record"));
+    assert!(could_cure_either("shared_limit", "more_members"));
 }

@@ -8,7 +8,7 @@ mod move_limit;
 pub(crate) mod needed;
 pub(super) mod pools;
 pub(super) mod review;
-pub(super) mod slow_member;
+pub(crate) mod slow_member;
 mod unblocked;
 
 use std::time::Duration;

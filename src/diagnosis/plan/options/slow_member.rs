@@ -26,7 +26,7 @@ pub(crate) struct SlowMember {
 
 /// A member counts as slow if its consume rate is below this fraction of the rate of peers that are caught up. The
 /// fraction is higher than [`SLOW_MEMBER_SPEED_RATIO`], because such peers could read faster than they do.
-const SLOW_SPEED_RATIO_TO_CAUGHT_UP_PEER: f64 = 0.8;
+pub(crate) const SLOW_SPEED_RATIO_TO_CAUGHT_UP_PEER: f64 = 0.8;
 /// A slow member must stay below this fraction of its peers' speed even if both measurement errors are in its favour.
 const SLOW_SPEED_RATIO_WITH_ERROR_MARGINS: f64 = 0.9;
 
