@@ -99,7 +99,9 @@ impl Pipeline<'_> {
         let (observed, evidence) = observe::gather_evidence(id, facts, polled, rebalances, memory, &context);
         let findings = verdict::judge_partitions(&observed, evidence.job_time, started, now);
         let input = forecast_input(&observed, &evidence, facts, &context);
-        let forecast = forecast::forecast(input, &mut memory.consumer_observations, now);
+        let mut forecast = forecast::forecast(input, &mut memory.consumer_observations, now);
+        let (logs, clock) = (context.partition_offset_histories, (started.unwrap_or_default(), now));
+        forecast.consumers.steady_rates = memory.headroom.observe(&observed, &forecast, logs, clock);
         let conditions = context.assessment_context();
         let (mut remembered, mut no_incidents) = (memory.for_assessment(), Incidents::default());
         if first_look::are_incidents_unproven(remembered.incidents, &observed.partitions) {

@@ -78,6 +78,7 @@ fn the_page_of_the_metrics_is_up_to_date() {
         ("lagtop_group_unsubscribed_lost_records", vec!["group"]),
         ("lagtop_group_vanished", vec!["group"]),
         ("lagtop_group_members_needed", vec!["group"]),
+        ("lagtop_group_headroom_ratio", vec!["group"]),
         ("lagtop_pattern_unmatched", vec!["pattern"]),
         ("lagtop_recording_info", vec!["path"]),
         ("lagtop_shared_cause_groups", vec!["cause", "subject"]),

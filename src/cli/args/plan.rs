@@ -10,6 +10,7 @@ use super::demo::Simulation;
 use crate::assign::Assignor;
 use crate::cli::parse::{history, longer_than, members, partitions, wait};
 use crate::diagnosis::evidence::Reset;
+use crate::diagnosis::forecast::Traffic;
 use crate::diagnosis::monitor::Preferences;
 use crate::diagnosis::rebalances::Storm;
 use crate::model::frame::order::{History, Isolation, LogMode, PastMode};
@@ -55,6 +56,9 @@ pub struct Plan {
     /// Add members (+2), or remove those with the least lag (-1).
     #[arg(long, value_name = "+N|-N", allow_hyphen_values = true, value_parser = members, help_heading = "Question")]
     pub members: Option<i32>,
+    /// Multiply the input of every partition, as in 3x. This needs a measured capacity.
+    #[arg(long, value_name = "FACTOR", help_heading = "Question")]
+    pub traffic: Option<Traffic>,
     /// Remove the member with this id or name (repeatable).
     #[arg(long, value_name = "ID", help_heading = "Question")]
     pub without: Vec<String>,

@@ -41,6 +41,7 @@ pub(in crate::cli) fn run(args: &Plan, settings: &Settings) -> anyhow::Result<Ex
         members: more_members,
         without: args.without.iter().map(|typed| members.names.id(typed)).collect(),
         partitions: args.partitions.iter().map(|(topic, count)| (Name::new(topic), *count)).collect(),
+        traffic: args.traffic,
     };
     let starts = members.is_start_unknown.then(|| saved.by_start());
     let report = PlanReport::of(&saved, members, &question).map_err(|error| refused(&error, &saved))?;
@@ -177,7 +178,10 @@ fn awaits_every_lag(group: &GroupView) -> bool {
 fn is_foretold(group: &GroupView) -> bool {
     let drains = [group.drains, group.plan().map(|plan| plan.drains)];
     let awaits_cause = group.basis.is_some() && group.is_cause_pending();
-    drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown) && !awaits_cause
+    // The plan of a healthy group balances its input.
+    let awaits_input =
+        group.basis.as_ref().is_some_and(|basis| !basis.knows_all_write_rates() && basis.pace.none.is_none());
+    drains.iter().flatten().all(|drains| drains.group.drain != Drain::Unknown) && !awaits_cause && !awaits_input
 }
 
 fn saved(outcome: &Outcome, name: &str, drain_within: Duration) -> anyhow::Result<(Saved, MemberDetails)> {
@@ -275,7 +279,10 @@ fn refused(error: &QuestionError, saved: &Saved) -> anyhow::Error {
             format!("; its topics are {}", shortened(input.topics.iter().map(|topic| topic.name.to_string()).collect()))
         }
         QuestionError::MaxMoves(_) => "; leave out --max-moves, or use --assignor lag-balanced".to_owned(),
-        QuestionError::WhatIf(_) | QuestionError::Assign(_) | QuestionError::Tasks => String::new(),
+        QuestionError::NoForecast => "; plan again with a longer --observe, or another --at".to_owned(),
+        QuestionError::WhatIf(_) | QuestionError::Assign(_) | QuestionError::Tasks | QuestionError::UnknownCapacity => {
+            String::new()
+        }
     };
     UsageError::Other(format!("{error}{remedy}")).into()
 }

@@ -9,11 +9,14 @@ use super::judged::{JudgedGroup, JudgedRow, RaisedVerdicts};
 use super::{SeverityReasoning, VerdictSince, members};
 use crate::assign::metrics::Metrics;
 use crate::diagnosis::evidence::{Direction, DrainView, ObservedGroup, PartitionView};
-use crate::diagnosis::forecast::{Basis, ConsumerFacts, GroupForecast, MemberView, short_name_among};
+use crate::diagnosis::forecast::{
+    Basis, ConsumerFacts, GroupForecast, Headroom, MemberView, SpareCapacity, short_name_among,
+};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::MemberIdentity;
+use crate::diagnosis::tuning::COMMIT_GRACE;
 use crate::diagnosis::verdict::{Incident, Judgement, PartitionFindings, Unresolved};
-use crate::model::Name;
+use crate::model::{GroupKind, Name};
 
 /// How bad it is. The default says that nothing is known.
 #[derive(Debug, Default)]
@@ -52,6 +55,8 @@ pub struct AssessedGroup {
     pub drains: Option<DrainView>,
     /// The shortest and the longest likely time until the group's backlog is gone; `None` without a forecast.
     pub drain_range: Option<(Duration, Duration)>,
+    /// `None` unless the group keeps up, and its input is known.
+    pub(crate) spare_capacity: Option<SpareCapacity>,
     /// Whether the lag of the group's worst-performing consumer is rising or falling.
     pub direction: Direction,
     pub judgement: Judgement,
@@ -101,17 +106,28 @@ impl AssessedGroup {
             row.drain = member.drain;
             row.drain_range = member.drain_range;
         }
-        // Plans must not show a drain time that the group itself does not show.
-        let basis = forecast.basis.map(|mut basis| {
+        let mut basis = forecast.basis;
+        let mut spare_capacity = None;
+        if let Some(basis) = &mut basis {
+            // Plans must not show a drain time that the group itself does not show.
             basis.pace.none = assessed.no_drain;
-            Arc::new(basis)
-        });
+            // A commit that comes a little late makes a backlog of the records in flight.
+            let are_records_fresh = !basis.has_backlog() || observed.time_lag.is_at_most(COMMIT_GRACE);
+            if judgement.verdict == Verdict::Ok
+                && are_records_fresh
+                && !is_overloaded(assessed.direction, assessed.drains)
+                && let Some(rates) = &forecast.consumers.steady_rates
+            {
+                spare_capacity = basis.settle(rates, &observed.partitions);
+            }
+        }
         Self {
             observed,
             members,
             idle: forecast.idle_member_count,
             metrics: forecast.metrics,
-            basis,
+            basis: basis.map(Arc::new),
+            spare_capacity,
             consumers: forecast.consumers,
             drains: assessed.drains,
             drain_range: assessed.drain_range,
@@ -160,6 +176,16 @@ impl AssessedGroup {
         self.judgement.verdict == Verdict::Ok && self.is_overloaded()
     }
 
+    /// Whether the group's lag is only the noise between two commits, so that its input is what can be balanced.
+    pub(crate) fn keeps_up(&self) -> bool {
+        self.spare_capacity.is_some()
+    }
+
+    /// `None` unless the group keeps up, and its capacity is known.
+    pub fn headroom(&self) -> Option<Headroom> {
+        if let SpareCapacity::Measured { headroom, .. } = self.spare_capacity? { Some(headroom) } else { None }
+    }
+
     pub(crate) fn is_overloaded(&self) -> bool {
         is_overloaded(self.direction, self.drains)
     }
@@ -192,6 +218,13 @@ impl AssessedGroup {
     /// Whether the group is dormant, and someone may miss its unread records. Nobody misses those of a console consumer.
     pub(crate) fn has_dormant_backlog(&self) -> bool {
         self.is_dormant() && self.judgement.severity <= Severity::Warn
+    }
+
+    /// How many members are on KIP-848, and how many there are, while the others still use the classic protocol. The
+    /// coordinator converts the group as soon as the first one joins.
+    pub(crate) fn kip848_migration(&self) -> Option<(usize, usize)> {
+        let (classic, all) = (self.membership.classic_member_count, self.membership.member_count);
+        (self.kind == GroupKind::Consumer && classic > 0).then(|| (all - classic, all))
     }
 
     /// The short name of a current or former member.

@@ -32,6 +32,8 @@ pub(super) struct AdviceCache {
     simulated_plan_options: OnceLock<Box<Options>>,
     /// Those of the changes that suit the cause of the trouble.
     applicable_plan_options: OnceLock<Box<Options>>,
+    /// Those that the group would have at the input that the user asked about.
+    options_for_traffic: OnceLock<Box<Options>>,
 }
 
 impl ExplainedGroup {
@@ -111,7 +113,7 @@ impl ExplainedGroup {
     pub fn would_gain(&self) -> bool {
         let drain = self.drain_at_present_rates();
         let is_blocked = matches!(self.judgement.rank(), (Severity::Critical, Verdict::Stopped | Verdict::Stalled));
-        if drain == Drain::Done || is_blocked {
+        if drain == Drain::Done || self.keeps_up() || is_blocked {
             return false;
         }
         let plan = self.plan().filter(|plan| plan.moves > 0);
@@ -147,18 +149,23 @@ impl ExplainedGroup {
     /// The parameters for a what-if simulation, such as the assignor and the added members, that shows the effect of
     /// `option`.
     pub(crate) fn what_if_question_for(&self, option: &PlanOption) -> Option<Question> {
-        match option.change {
+        let question = match option.change {
             PlannedChange::Members(_) => Some(Question {
                 members: option.added_members.try_into().ok()?,
                 ..Question::of(self.current_assignor().unwrap_or_default())
             }),
             _ => option.change.question_for_assignor_switch(),
-        }
+        };
+        Some(Question { traffic: self.traffic(), ..question? })
     }
 
     /// The way to clear the lag that the screen presents as the next step: the one that the user asked to simulate, or
     /// else the advised one.
     pub(crate) fn highlighted_option(&self) -> Option<&PlanOption> {
+        // The question what more input would need is answered by the best option, whichever is drawn.
+        if self.traffic().is_some() {
+            return self.plan_options().marked();
+        }
         if self.is_plan_requested() {
             // A limit on the moves makes no other option.
             let asked = Question { max_moves: None, ..self.lazy_plan.question.clone() };
@@ -171,6 +178,12 @@ impl ExplainedGroup {
     /// The changes that could clear the group's lag, such as more members, with the advised one marked as recommended.
     /// The list is empty if the cause of the trouble invalidates the forecasts.
     pub(crate) fn plan_options(&self) -> &Options {
+        if self.traffic().is_some() && self.may_benefit_from_scaling() {
+            return self
+                .cache
+                .options_for_traffic
+                .get_or_init(|| Box::new(self.options_with_forecasts().unwrap_or_default()));
+        }
         let options = || Box::new(self.options_that_fit_advice().with_caveat(self.caveat_about_options()));
         self.cache.applicable_plan_options.get_or_init(options)
     }

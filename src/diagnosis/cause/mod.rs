@@ -212,6 +212,8 @@ pub(crate) enum SupportingFactKind {
     IdleMembers,
     /// Data that lagtop could not read from the cluster.
     Access,
+    /// How much more input a healthy group can take.
+    Headroom,
     Other,
 }
 

@@ -76,6 +76,8 @@ pub(crate) struct Membership {
     pub assigned_partition_count: usize,
     /// The number of members whose assignment cannot be decoded.
     pub undecodable_assignment_count: usize,
+    /// The number of members that speak the classic protocol in a group of a newer one.
+    pub classic_member_count: usize,
     /// Whether the assignment of every member is known.
     pub knows_all_assignments: bool,
     /// Whether some member owns partitions of a topic of which only the id is known.
@@ -95,6 +97,7 @@ impl Membership {
             }
             all.assigned_partition_count += owned;
             all.undecodable_assignment_count += usize::from(member.undecodable.is_some());
+            all.classic_member_count += usize::from(member.log.as_ref().is_some_and(|log| log.classic_protocol));
             all.knows_all_assignments &= assignment.is_some();
             all.has_topics_known_only_by_id |= member.unnamed.is_some();
         }

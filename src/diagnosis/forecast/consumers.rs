@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::Basis;
 use super::partition_limits::{PartitionSpeedLimit, SpeedHistory, may_have_backlog};
+use super::{Basis, SteadyRates};
 use crate::assign::client::Client;
 use crate::assign::program::Program;
 use crate::diagnosis::evidence::{MemberProgress, ObservedGroup};
@@ -28,6 +28,7 @@ pub(crate) struct ConsumerFacts {
     pub partition_speed_limits: Option<Arc<[PartitionSpeedLimit]>>,
     /// In the order of the members.
     pub member_progress: Box<[MemberProgress]>,
+    pub steady_rates: Option<Arc<SteadyRates>>,
 }
 
 /// The names by which a group's clients may be recognized.

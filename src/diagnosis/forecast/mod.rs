@@ -11,6 +11,7 @@
 //! | [`pace`], [`load`], [`outlook`] | the drain times, the loads and the future lags under any assignment |
 //! | [`current`] | those figures for the current assignment |
 //! | [`uncertainty`] | how far its drain time may be off |
+//! | [`headroom`] | how much more input a healthy group can take |
 //! | [`idle`] | why a member has no partitions |
 //!
 //! # Example
@@ -21,6 +22,7 @@
 mod basis;
 mod consumers;
 mod current;
+mod headroom;
 mod idle;
 mod lag_sum;
 mod load;
@@ -44,6 +46,8 @@ pub use basis::Basis;
 pub(crate) use basis::{Facts, rounded};
 pub(crate) use consumers::{ConsumerFacts, ConsumerObservations};
 pub(crate) use current::Answered;
+pub(crate) use headroom::Traffic;
+pub(crate) use headroom::{Headroom, HeadroomMemory, MIN_SHOWN_LOAD, SpareCapacity, SteadyRates};
 pub(crate) use lag_sum::LagSum;
 pub(crate) use load::{MemberLoad, MemberLoads};
 pub use member_row::MemberView;

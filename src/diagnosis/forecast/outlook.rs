@@ -58,7 +58,7 @@ impl Pace {
         assigned.iter().map(|tp| self.backlog(*tp) as f64).sum()
     }
 
-    pub(super) fn total_write_rate(&self, assigned: &[TopicPartition]) -> Option<f64> {
+    pub(crate) fn total_write_rate(&self, assigned: &[TopicPartition]) -> Option<f64> {
         assigned.iter().map(|tp| self.written(*tp)).sum()
     }
 }

@@ -30,6 +30,10 @@ pub struct Pace {
     pub unknown_lags: Vec<TopicPartition>,
     /// Records per second that each member can consume. Only members seen with a backlog are listed.
     pub capacity: BTreeMap<Name, f64>,
+    /// The most records per second that one partition is read at, if that was less than its member's capacity. Set only
+    /// while the group keeps up: under a backlog, each partition's own limit is measured.
+    #[serde(default)]
+    pub partition_speed: Option<f64>,
     /// The median time that a rebalance takes.
     pub rebalance: Option<Duration>,
     /// The reason why no drain time can be forecast, such as stopped consumers. `None` if a forecast is possible.

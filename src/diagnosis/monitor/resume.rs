@@ -153,6 +153,7 @@ impl Monitor {
         for (id, saved) in &state.groups {
             if let Some(memory) = self.group_memories.get_mut(id) {
                 memory.evidence_tracker.adopt_learned_behavior(saved);
+                memory.headroom.restore(saved);
                 memory.require_verdict();
             }
         }
@@ -242,6 +243,7 @@ impl Monitor {
                 memory.floor = Floor::from_saved(history, &mut memory.backlog_history, started.when(saved.seen));
             }
             memory.last_produce_activity = saved.last_input;
+            memory.headroom.restore(&saved);
             memory.vanished_backlogs.list.clone_from(&saved.vanished_backlogs);
             memory.topics_without_consumer.clone_from(&saved.lost_listeners);
             memory.evidence_tracker.learned = saved.into();
@@ -364,7 +366,7 @@ impl Monitor {
         partitions.extend(others);
         partitions.truncate(MAX_SAVED_PARTITIONS_PER_GROUP.max(topics.len()));
         let saved = SavedGroup::new(&tracker.learned, tracker.open_wait(), started.at(seen));
-        let mut saved = saved.with_rates_kept_up_with(tracker.kept_up_with_by_member());
+        let mut saved = memory.headroom.save(saved.with_rates_kept_up_with(tracker.kept_up_with_by_member()));
         saved.last_input = memory.last_produce_activity;
         // One is enough to keep the alert open, and a group's line in the file has a limit.
         saved.vanished_backlogs.extend(memory.vanished_backlogs.largest().cloned());

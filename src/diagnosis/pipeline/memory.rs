@@ -8,7 +8,7 @@ use crate::diagnosis::cause::CauseMemory;
 use crate::diagnosis::evidence::history::BacklogHistory;
 use crate::diagnosis::evidence::learned::saved::LastProducedRecord;
 use crate::diagnosis::evidence::{HiddenTopic, Tracker};
-use crate::diagnosis::forecast::ConsumerObservations;
+use crate::diagnosis::forecast::{ConsumerObservations, HeadroomMemory};
 use crate::diagnosis::plan::PlanMemory;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::PAGES_AFTER;
@@ -44,6 +44,7 @@ pub(crate) struct GroupMemory {
     pub event_reporter: EventReporter,
     pub plan: PlanMemory,
     pub consumer_observations: ConsumerObservations,
+    pub headroom: HeadroomMemory,
     pub cause: CauseMemory,
     /// The group's last offsets, stored while it has no members and no new commits. With them, a poll can update the
     /// group's lags without computing a new verdict.

@@ -18,6 +18,9 @@ use crate::diagnosis::forecast::{Basis, Forecast, MemberLoad, MemberLoads};
 use crate::model::Name;
 use crate::model::figures::plural;
 
+/// Nothing in the offsets shows a limit that the members have not reached yet.
+pub(crate) const NO_SHARED_LIMIT: &str = "more members read more only if they share no limit, such as a database";
+
 /// A plan, and the owner of each partition under it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Answer {
@@ -41,7 +44,11 @@ impl Answer {
     }
 
     pub(crate) fn drain_range(&self) -> Option<DrainRange> {
-        self.member_loads.iter().copied().collect::<MemberLoads>().drain_range(&self.plan)
+        self.loads().drain_range(&self.plan)
+    }
+
+    pub(crate) fn loads(&self) -> MemberLoads {
+        self.member_loads.iter().copied().collect()
     }
 
     /// The owner of a partition under the plan, as an index into [`PlanView::members`]. `topic` is an index into the
@@ -58,11 +65,12 @@ impl Basis {
     /// # Errors
     /// If the question makes no sense for this group.
     pub fn answer(&self, question: &Question) -> Result<Answer, QuestionError> {
-        self.answer_reusing_cached_plans(question, None, self.program())
+        self.for_traffic(question)?.answer_reusing_cached_plans(question, None, self.program())
     }
 
     /// Computes the plan for a what-if question, as `program` would assign it. If the cached search
-    /// result `held` already has an assignment for the question, no assignor is run.
+    /// result `held` already has an assignment for the question, no assignor is run. The basis must have the
+    /// question's input already.
     pub(crate) fn answer_reusing_cached_plans(
         &self,
         question: &Question,
@@ -70,7 +78,7 @@ impl Basis {
         program: &'static Program,
     ) -> Result<Answer, QuestionError> {
         let solver = Solver::new(self, held).with_program(program);
-        let result = solver.solve(question)?;
+        let result = solver.solve(&Question { traffic: None, ..question.clone() })?;
         let (rate_plan_notes, cost_assumption) =
             (solver.notes_on_rate_based_plan(&result), solver.topic_cost_assumption_sentence(&result));
         let asked_loads =
@@ -253,6 +261,7 @@ impl Basis {
                 pools.iter().map(SubscriptionScaleOut::topics_label).reduce(|all, next| format!("{all}, or to {next}"));
             let topics = topics.as_deref().unwrap_or("the same topics as most members");
             assumptions.push(format!("new members subscribe to {topics}"));
+            assumptions.push(NO_SHARED_LIMIT.to_owned());
         }
         if !question.partitions.is_empty() {
             assumptions.push("new partitions are empty and receive nothing".to_owned());

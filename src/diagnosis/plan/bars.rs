@@ -15,6 +15,8 @@ const MAX_DRAWN_LOAD_RATIO: f64 = 3.0;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum BarQuantity {
     Load,
+    /// The member's share of the group's input.
+    Input,
     Lag,
 }
 
@@ -70,10 +72,42 @@ pub(super) struct TopicWord {
     word: Option<Name>,
 }
 
+/// Each member's share of the input of a group that keeps up, from 0 to 1. Empty for any other, and without input.
+#[derive(Debug, Clone, Default)]
+pub(super) struct InputShares {
+    current: Vec<f64>,
+    planned: Vec<f64>,
+}
+
+impl InputShares {
+    pub(super) fn of(group: &PlannedGroup) -> Self {
+        let Some(rates) = &group.consumers.steady_rates else { return Self::default() };
+        let total: f32 = rates.input.iter().sum();
+        if !group.keeps_up() || total <= 0.0 {
+            return Self::default();
+        }
+        let share =
+            |owned: &[usize]| owned.iter().map(|index| f64::from(rates.input[*index] / total)).sum::<f64>().abs();
+        Self {
+            current: group
+                .members
+                .iter()
+                .map(|member| share(member.partitions.as_deref().unwrap_or_default()))
+                .collect(),
+            planned: (0..group.members.len()).map(|member| share(group.planned_partitions(member))).collect(),
+        }
+    }
+
+    fn on(&self, side: AssignmentSide) -> &[f64] {
+        if side == AssignmentSide::Current { &self.current } else { &self.planned }
+    }
+}
+
 impl BarQuantity {
     pub(crate) fn title(self) -> &'static str {
         match self {
             Self::Load => "Load",
+            Self::Input => "Input",
             Self::Lag => "Lag",
         }
     }
@@ -96,29 +130,50 @@ impl<'a> AssignmentBarChart<'a> {
         highest.map(|(_, load)| load.produce_rate_over_capacity).fold(0.0, f64::max)
     }
 
-    /// Chooses what the bar lengths show: load (produce rate ÷ capacity) if any member is overloaded, and otherwise
-    /// lag. An overloaded member never catches up, whatever its lag.
-    pub(crate) fn bar_quantity(self) -> BarQuantity {
-        if self.highest_load() > 1.0 && !self.is_plan_ruled_out { BarQuantity::Load } else { BarQuantity::Lag }
+    pub(crate) fn input_share(self, member: usize, side: AssignmentSide) -> Option<f64> {
+        self.group.input_shares().on(side).get(member).copied()
     }
 
-    /// The load or lag at which a bar fills the whole width.
+    /// The share of the busiest member. It is 0 unless the group keeps up.
+    pub(crate) fn highest_input_share(self, side: AssignmentSide) -> f64 {
+        self.group.input_shares().on(side).iter().copied().fold(0.0, f64::max)
+    }
+
+    /// Chooses what the bar lengths show. An overloaded member never catches up, whatever its lag, and the lag of a
+    /// group that keeps up is only noise. Both have loads (produce rate ÷ capacity), unless no capacity is known.
+    pub(crate) fn bar_quantity(self) -> BarQuantity {
+        let has_headroom = self.group.headroom().is_some() || self.group.traffic().is_some();
+        if has_headroom || (self.highest_load() > 1.0 && !self.is_plan_ruled_out) {
+            BarQuantity::Load
+        } else if self.group.input_shares().current.is_empty() {
+            BarQuantity::Lag
+        } else {
+            BarQuantity::Input
+        }
+    }
+
+    /// The load, share or lag at which a bar fills the whole width.
     pub(crate) fn value_at_full_width(self) -> f64 {
-        if self.bar_quantity() == BarQuantity::Load {
-            return self.highest_load().min(MAX_DRAWN_LOAD_RATIO);
+        match self.bar_quantity() {
+            BarQuantity::Load => return self.highest_load().clamp(1.0, MAX_DRAWN_LOAD_RATIO),
+            BarQuantity::Input => {
+                let planned = if self.shows_plan { self.highest_input_share(AssignmentSide::Planned) } else { 0.0 };
+                return self.highest_input_share(AssignmentSide::Current).max(planned);
+            }
+            BarQuantity::Lag => {}
         }
         let planned = if self.shows_plan { self.group.plan().map(|plan| &plan.metrics) } else { None };
         self.group.metrics.iter().chain(planned).map(|metrics| metrics.largest_lag).fold(1, u128::max) as f64
     }
 
-    /// The value that the bar of the member with index `member` shows: its load or its lag, as [`Self::bar_quantity`]
-    /// chooses.
-    pub(crate) fn member_load_or_lag(self, member: usize, side: AssignmentSide) -> f64 {
+    /// The value that the bar of the member with index `member` shows, as [`Self::bar_quantity`] chooses.
+    pub(crate) fn meter_value(self, member: usize, side: AssignmentSide) -> f64 {
         let value = match self.bar_quantity() {
             BarQuantity::Load => self
                 .member_loads(side)
                 .and_then(|loads| loads.load_of_member(member))
                 .map(|load| load.produce_rate_over_capacity),
+            BarQuantity::Input => self.input_share(member, side),
             BarQuantity::Lag => self.member_lag(member, side).map(|lag| lag.records as f64),
         };
         value.unwrap_or(0.0)

@@ -5,7 +5,7 @@ use std::ops::{Deref, DerefMut};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use super::bars::{self, TopicWord};
+use super::bars::{self, InputShares, TopicWord};
 use super::drain_range::DrainRange;
 use super::options::review::SearchResultWithForecasts;
 use super::{
@@ -13,9 +13,11 @@ use super::{
     PlanView, Question,
 };
 use crate::assign::Assignor;
+use crate::assign::program::Program;
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::{Drain, NoDrain, PartitionView};
-use crate::diagnosis::forecast::{Basis, LagSum, MemberLoads, MemberView};
+use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
+use crate::diagnosis::forecast::{Basis, Headroom, LagSum, MemberLoads, MemberView, Traffic};
 use crate::model::{At, Name};
 
 /// The user's settings that a group's plans depend on.
@@ -60,7 +62,7 @@ pub(crate) fn prepare(group: AssessedGroup, memory: &mut PlanMemory, settings: P
     };
     let has_assignment = group.basis.is_some() || group.metrics.is_some();
     let question = if has_assignment { Question::of(settings.assignor) } else { Question::default() };
-    PlannedGroup { assessed: group, lazy_plan: LazyPlan::from_held(question, inputs) }
+    PlannedGroup { assessed: group, lazy_plan: LazyPlan::from_held(question, inputs, settings.drain_within) }
 }
 
 /// A group's plan, computed on first use and then cached.
@@ -68,6 +70,7 @@ pub(crate) fn prepare(group: AssessedGroup, memory: &mut PlanMemory, settings: P
 pub struct LazyPlan {
     pub(crate) question: Question,
     origin: PlanOrigin,
+    drain_within: Duration,
     /// The rates and backlogs that plans are made from. They are kept across polls so that the plan stays stable.
     held: Option<Arc<HeldPlan>>,
     /// The changes that could reduce the group's lag, each with its forecast. Computed on first use.
@@ -76,6 +79,7 @@ pub struct LazyPlan {
     /// The load of each member under the current assignment.
     current_member_loads: OnceLock<Box<MemberLoads>>,
     topic_words: OnceLock<Box<[TopicWord]>>,
+    input_shares: OnceLock<Box<InputShares>>,
 }
 
 /// What chose the plan in a view: the configuration, a what-if question, or the advice.
@@ -134,6 +138,7 @@ impl LazyPlan {
             question: answer.plan.question.clone(),
             origin,
             held: self.held.clone(),
+            drain_within: self.drain_within,
             options_with_forecasts: self.options_with_forecasts.clone(),
             cached_plan: Some(PlanWithPartitionOwners::new(answer, partitions)).into(),
             ..Self::default()
@@ -141,14 +146,32 @@ impl LazyPlan {
     }
 
     /// Creates a plan that will be made from `held` figures, which are older than the group's own rates but steadier.
-    pub(super) fn from_held(question: Question, held: Option<Arc<HeldPlan>>) -> Self {
-        Self { question, held, ..Self::default() }
+    pub(super) fn from_held(question: Question, held: Option<Arc<HeldPlan>>, drain_within: Duration) -> Self {
+        Self { question, held, drain_within, ..Self::default() }
+    }
+
+    /// A blank plan for `scaled`, the group at another input, with the options that it would have.
+    pub(super) fn for_traffic(
+        &self,
+        scaled: &Basis,
+        program: &'static Program,
+        limits: &[PartitionSpeedLimit],
+    ) -> Self {
+        let terms = OptionRatingSettings { program, drain_within: self.drain_within };
+        let search_result = Arc::new(scaled.search_options_for_traffic(terms, limits));
+        let found = SearchResultWithForecasts { options: scaled.options(&search_result, terms), search_result };
+        Self {
+            options_with_forecasts: Some(Arc::new(found)).into(),
+            drain_within: self.drain_within,
+            ..Self::default()
+        }
     }
 
     /// Discards the cached plan. Call this after the group's members, lags or rates have changed.
     pub(crate) fn clear_cached_results(&mut self) {
         (self.options_with_forecasts, self.cached_plan, self.current_member_loads, self.topic_words) =
             Default::default();
+        self.input_shares = OnceLock::new();
     }
 
     fn option_search(&self, basis: &Basis) -> Option<&OptionSearchResult> {
@@ -281,6 +304,29 @@ impl PlannedGroup {
         self.current_member_loads();
         self.topic_words();
         self.planned_partitions(0);
+        self.input_shares();
+    }
+
+    pub(super) fn input_shares(&self) -> &InputShares {
+        self.lazy_plan.input_shares.get_or_init(|| Box::new(InputShares::of(self)))
+    }
+
+    /// The multiple of the input that the user asked about.
+    pub(crate) fn traffic(&self) -> Option<Traffic> {
+        self.lazy_plan.question.traffic
+    }
+
+    /// How much input a group that keeps up could take under the plan.
+    pub(crate) fn planned_headroom(&self) -> Option<Headroom> {
+        self.headroom().and(self.basis.as_ref())?.pace.headroom(self.planned_loads()?)
+    }
+
+    /// The plan, if the group keeps up and the plan changes something.
+    pub(crate) fn plan_to_balance_input(&self) -> Option<&PlanView> {
+        if !self.keeps_up() {
+            return None;
+        }
+        self.plan().filter(|plan| plan.members.iter().any(|member| member.gained > 0))
     }
 
     /// The short name of each topic, sorted by topic name.
@@ -315,6 +361,9 @@ impl PlannedGroup {
 
     /// By how many records the plan lowers the largest member lag. Negative if that lag rises; `None` without a plan.
     pub(crate) fn gain(&self) -> Option<i128> {
+        if self.keeps_up() && !self.is_plan_requested() {
+            return Some(0);
+        }
         let (plan, now) = (self.plan()?, self.metrics.as_ref()?);
         Some(signed_difference(now.largest_lag, plan.metrics.largest_lag))
     }

@@ -42,14 +42,16 @@ pub(crate) mod view;
 mod way;
 mod what_if;
 
+use std::borrow::Cow;
+
 use crate::assign::program::Program;
 use crate::assign::what_if::WhatIfError;
 use crate::assign::{AssignError, Assignor, TopicPartition};
 use crate::diagnosis::evidence::{NoDrain, Reset};
-use crate::diagnosis::forecast::Basis;
+use crate::diagnosis::forecast::{Basis, Traffic};
 use crate::model::Name;
 
-pub(crate) use answer::Answer;
+pub(crate) use answer::{Answer, NO_SHARED_LIMIT};
 pub(crate) use bars::{
     AssignmentBarChart, AssignmentSide, BarQuantity, Holding, ListedPartition, MemberOutlook, short_topic_names,
 };
@@ -80,6 +82,9 @@ pub struct Question {
     pub without: Vec<Name>,
     /// New partition counts, as pairs of a topic name and its total number of partitions.
     pub partitions: Vec<(Name, u32)>,
+    /// A multiple of the input. It changes the current assignment's figures, too, so [`Basis::for_traffic`] applies it
+    /// before the rest.
+    pub traffic: Option<Traffic>,
 }
 
 /// Why a [`Question`] cannot be answered for a group.
@@ -94,9 +99,24 @@ pub enum QuestionError {
     Tasks,
     #[error("a limit on moves needs lag-balanced, not {0}")]
     MaxMoves(Assignor),
+    #[error(
+        "the members' capacity is unknown; stopping them for a minute or two while lagtop watches would measure it"
+    )]
+    UnknownCapacity,
+    #[error("the group has no forecast at present, because it has stopped or its input is not measured yet")]
+    NoForecast,
 }
 
 impl Basis {
+    /// The group at the question's multiple of its input.
+    pub(crate) fn for_traffic(&self, question: &Question) -> Result<Cow<'_, Self>, QuestionError> {
+        let Some(traffic) = question.traffic else { return Ok(Cow::Borrowed(self)) };
+        if self.pace.none.is_some() || !self.knows_all_write_rates() {
+            return Err(QuestionError::NoForecast);
+        }
+        self.with_traffic(traffic).map(Cow::Owned).ok_or(QuestionError::UnknownCapacity)
+    }
+
     /// Applies a known `auto.offset.reset` to the partitions without a commit. Also re-enables a forecast that was
     /// withheld only because that setting was unknown.
     pub(crate) fn with_known_offset_reset(self, reset: Reset) -> Self {
@@ -136,7 +156,7 @@ impl Question {
         Self { assignor, ..Self::default() }
     }
 
-    /// Whether the question changes only the assignor: no members, no partition counts, and no limit on moves.
+    /// Whether the question changes only the assignor: no members, partition counts, input or limit on moves.
     pub(crate) fn is_plain(&self) -> bool {
         *self == Self::of(self.assignor)
     }

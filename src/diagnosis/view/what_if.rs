@@ -17,7 +17,7 @@ pub fn what_if(group: &GroupView, question: &Question) -> Result<GroupView, Ques
 impl GroupView {
     fn with_plan_for(&self, question: &Question, origin: PlanOrigin) -> Result<Self, QuestionError> {
         // The advice is about the group as it is, and all questions share the search for its options.
-        self.advice();
+        self.plan_options();
         self.cached_option_search();
         let mut asked = self.clone();
         asked.drop_derived_views();

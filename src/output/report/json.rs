@@ -162,6 +162,11 @@ struct Group {
     /// The forecast for the current assignment.
     drains: Option<plans::GroupDrainRow>,
     drain_range: Option<health::DrainRangeRow>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    headroom: Option<plans::HeadroomRow>,
+    /// Only while some members of a KIP-848 group still use the classic protocol.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kip848_members: Option<usize>,
     dormant: bool,
     current: Option<plans::Judged>,
     plan: Option<plans::Plan>,
@@ -376,6 +381,8 @@ fn group_row(group: &GroupView, view: &View) -> Group {
         rates: plans::rates(group.rates),
         drains: group.drains.as_ref().map(|drains| plans::group_drain(drains, called)),
         drain_range: group.drain_range.map(health::drain_range),
+        headroom: plans::HeadroomRow::of_group(group),
+        kip848_members: group.kip848_migration().map(|(migrated, _)| migrated),
         dormant: group.is_dormant(),
         current: group.metrics.as_ref().map(|metrics| plans::judged(metrics, group.totals.has_unknown())),
         plan: group.plan().map(plans::plan),

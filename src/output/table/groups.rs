@@ -34,8 +34,10 @@ pub struct Groups;
 pub struct GroupRow<'a> {
     pub(crate) group: &'a GroupView,
     pub(crate) is_marked: bool,
-    /// The row leaves out the type and the state, which say little about a stable group.
+    /// The row leaves out the state, which says little about a stable group.
     pub(crate) omits_state: bool,
+    /// All rows leave out the type, so that the column has no gaps.
+    pub(crate) omits_type: bool,
     /// It disappeared at most this long ago.
     pub(crate) gone_for: Option<Duration>,
     /// The row shows only this part of the group's lag.
@@ -69,7 +71,7 @@ impl TopicLag {
 
 impl<'a> GroupRow<'a> {
     pub(crate) fn of(group: &'a GroupView) -> Self {
-        Self { group, is_marked: false, omits_state: false, gone_for: None, in_topic: None }
+        Self { group, is_marked: false, omits_state: false, omits_type: false, gone_for: None, in_topic: None }
     }
 
     /// A figure of the whole group, which would not agree with its lag in one topic.
@@ -99,7 +101,7 @@ impl Table for Groups {
         C::new("owner", "OWNER", Optional(1), |it, cx| it.group.owning_team().map_or_default(|owner| cx.name(owner)))
             .up('w', |it| it.group.owning_team().map_or_else(SortKey::default, SortKey::text))
             .shrinks_to(10),
-        C::new("type", "TYPE", Spare(2), |it, cx| when(!it.omits_state, || cx.text(&it.group.kind.to_string())))
+        C::new("type", "TYPE", Spare(2), |it, cx| when(!it.omits_type, || cx.text(&it.group.kind.to_string())))
             .up('p', |it| SortKey::text(&Name::new(it.group.kind.to_string())))
             .shrinks_to(9),
         C::new("state", "STATE", Spare(1), |it, cx| when(!it.omits_state, || state(it, cx)))

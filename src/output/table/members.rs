@@ -9,7 +9,7 @@ use super::groups::{WITH_WORD, quiet_scale};
 use super::partitions::{PartitionRow, backlog};
 use super::sorting::SortKey;
 use super::{Cell, CellContext, Column, Medium, Table};
-use crate::diagnosis::forecast::{MemberLoad, MemberView};
+use crate::diagnosis::forecast::{MIN_SHOWN_LOAD, MemberLoad, MemberView};
 use crate::diagnosis::plan::{
     AssignmentBarChart, AssignmentSide, BarQuantity, Holding, MemberChange, MemberOutlook, PlanView, PlannedMember,
 };
@@ -30,8 +30,6 @@ const BAR_RESERVED: usize = 12;
 /// A list of partitions takes at most this part of the screen's width, and no more than [`MAX_LIST_WIDTH`].
 const LIST_WIDTH_DIVISOR: usize = 6;
 const MAX_LIST_WIDTH: usize = 30;
-/// Below this, every load would read 0 %.
-const MIN_SHOWN_LOAD: f64 = 0.005;
 /// The column between the current assignment and the plan.
 pub(crate) const DIVIDER: &str = "divider";
 
@@ -122,12 +120,23 @@ impl<'a> MemberRow<'a> {
         self.group.bar_chart(self.plan.is_some())
     }
 
-    fn load(self) -> Option<MemberLoad> {
-        self.group.current_member_loads().load_of_member(self.index)
+    fn load(self, side: AssignmentSide) -> Option<MemberLoad> {
+        self.bars().member_loads(side)?.load_of_member(self.index)
     }
 
-    fn planned_load(self) -> Option<MemberLoad> {
-        self.planned().and(self.bars().member_loads(AssignmentSide::Planned))?.load_of_member(self.index)
+    /// Its share of the input stands in for its load while no capacity is known.
+    fn input_share(self, side: AssignmentSide) -> Option<f64> {
+        let is_drawn = side == AssignmentSide::Current || self.planned().is_some();
+        let shows_input = self.bars().bar_quantity() == BarQuantity::Input;
+        if is_drawn && shows_input { self.bars().input_share(self.index, side) } else { None }
+    }
+
+    fn load_or_share(self, side: AssignmentSide) -> Option<f64> {
+        self.input_share(side).or_else(|| Some(self.load(side)?.produce_rate_over_capacity))
+    }
+
+    fn load_title(self) -> &'static str {
+        if self.bars().bar_quantity() == BarQuantity::Input { "SHARE" } else { "LOAD" }
     }
 
     /// Whether the plan leaves the member as it is, and nothing else calls for a row of its own.
@@ -148,18 +157,19 @@ impl<'a> MemberRow<'a> {
     }
 
     /// What its current meter shows.
-    pub(crate) fn load_or_lag(self) -> f64 {
-        self.bars().member_load_or_lag(self.index, AssignmentSide::Current)
+    pub(crate) fn meter_value(self) -> f64 {
+        self.bars().meter_value(self.index, AssignmentSide::Current)
     }
 
     fn meter(self, side: AssignmentSide, width: usize) -> Meter {
         let bars = self.bars();
         let scale = match bars.bar_quantity() {
             BarQuantity::Lag => bars.value_at_full_width().max(self.quiet_scale() as f64),
+            BarQuantity::Input => bars.value_at_full_width(),
             BarQuantity::Load => bars.value_at_full_width().min(Meter::highest_load_within(width)),
         };
         Meter {
-            length: bars.member_load_or_lag(self.index, side) / scale,
+            length: bars.meter_value(self.index, side) / scale,
             capacity: (bars.bar_quantity() == BarQuantity::Load).then(|| 1.0 / scale),
         }
     }
@@ -248,8 +258,9 @@ impl Table for Members {
         .shrinks_to(BAR.1)
         .reserving(BAR_RESERVED)
         .only(Medium::Screen),
-        C::new("load", "LOAD", Essential(4), |it, cx| load(it, it.load(), cx))
-            .down(' ', |it| SortKey::figure(it.load().map(|load| load.produce_rate_over_capacity)))
+        C::new("load", "LOAD", Essential(4), |it, cx| load(it, AssignmentSide::Current, cx))
+            .titled(|it, _| it.load_title().into())
+            .down(' ', |it| SortKey::figure(it.load_or_share(AssignmentSide::Current)))
             .figures(5)
             .only(Medium::Screen),
         C::new("partitions", "PARTITIONS", Optional(9), |it, _| it.now(|| or_dash(it.held())))
@@ -259,7 +270,10 @@ impl Table for Members {
         C::new("lag", "LAG", Essential(0), |it, cx| {
             // Several members of a share group may read the same partition, so its backlog belongs to none of them.
             let is_known = it.group.kind != GroupKind::Share && it.member.totals.was_behind().is_none();
-            if is_known && it.group.shown_lag().is_some() && it.group.member_lag(it.index).figure().is_none() {
+            // On screen, a sum that leaves out partitions is a lower bound, and a bound of 0 says nothing.
+            let is_empty_bound = it.group.member_lag(it.index).figure().is_none()
+                || (!cx.is_print && it.lag() == 0 && !it.member.totals.exceptions().is_empty());
+            if is_known && it.group.shown_lag().is_some() && is_empty_bound {
                 return it.now(|| cx.muted(if cx.is_print { "?" } else { "? " }));
             }
             // It is compared with the plan's, so it has the records that plans assume. Those are no measured bound.
@@ -301,8 +315,9 @@ impl Table for Members {
         .shrinks_to(BAR.1)
         .reserving(BAR_RESERVED)
         .only(Medium::Screen),
-        C::new("planned-load", "LOAD", Essential(5), |it, cx| load(it, it.planned_load(), cx))
-            .down(' ', |it| SortKey::figure(it.planned_load().map(|load| load.produce_rate_over_capacity)))
+        C::new("planned-load", "LOAD", Essential(5), |it, cx| load(it, AssignmentSide::Planned, cx))
+            .titled(|it, _| it.load_title().into())
+            .down(' ', |it| SortKey::figure(it.load_or_share(AssignmentSide::Planned)))
             .figures(5)
             .only(Medium::Screen),
         C::new("planned-partitions", "PARTITIONS", Optional(5), |it, _| it.then(|plan| plan.partitions.to_string()))
@@ -360,11 +375,14 @@ fn name(row: MemberRow<'_>, cx: &CellContext<'_>) -> Cell {
     if row.folded > 0 { format!("{} others", row.folded).into() } else { cx.name(&row.member.name()) }
 }
 
-fn load(row: MemberRow<'_>, load: Option<MemberLoad>, cx: &CellContext<'_>) -> Cell {
+fn load(row: MemberRow<'_>, side: AssignmentSide, cx: &CellContext<'_>) -> Cell {
+    if let Some(share) = row.input_share(side) {
+        return format!("{:.0}%", 100.0 * share).into();
+    }
     if row.bars().highest_load() < MIN_SHOWN_LOAD {
         return Cell::default();
     }
-    load.map_or_else(Cell::default, |load| {
+    row.load(side).map_or_else(Cell::default, |load| {
         cx.paint(if load.produce_rate_over_capacity > 1.0 { Role::Critical } else { Role::Text }, load.to_string())
     })
 }

@@ -18,7 +18,7 @@ use crate::output::look::text;
 use crate::output::look::theme::Role;
 use crate::output::wording::figures::{count, duration, plural, round_time};
 use crate::output::wording::folded;
-use crate::output::wording::{metadata, rebalance};
+use crate::output::wording::{metadata, rebalance, verdict};
 
 /// Room for two short notes.
 pub(super) const LEAST_WIDTH: usize = 18;
@@ -179,7 +179,11 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
     let reason = if old.is_some() { None } else { reason };
     let deadline = if lost.is_some() || old.is_some() { None } else { deadline_note(group, cx) };
     let found_stopped = group.is_found_stopped().then(|| Note::new(plain, folded::label(Fold::FoundStopped)));
-    [old, lost, storm, idle, hash, deadline, found_stopped, cause, silence, reason, grows, excuse]
+    let migration = verdict::migration(group).map(|words| {
+        let short = words.replace(" members", "");
+        Note { style: plain, wordings: vec![words, short] }
+    });
+    [old, lost, storm, idle, hash, deadline, found_stopped, cause, silence, reason, grows, excuse, migration]
         .into_iter()
         .flatten()
         .collect()
@@ -254,6 +258,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
         || noted_excuse(group)
             .is_some_and(|granted| accepts(granted.earliest_expiring_excuse.excuse.json_name_and_label().1))
         || reason(group).is_some_and(|words| accepts(&words))
+        || verdict::migration(group).is_some_and(|words| accepts(&words))
         || (group.has_metadata_news() && accepts(metadata::HASH_CHANGED))
         || (group.is_in_live_trouble() && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
 }

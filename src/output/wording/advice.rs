@@ -111,6 +111,9 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
 pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     let (all, more) = (split(group).0, group.advice().len());
     let action = all.first().map(|advice| advice.cause_and_action_summary(|name| look.name(name, PART)).1);
+    if let Some(action) = super::headroom::step_for_traffic(group) {
+        return Some(NextStep { action, more });
+    }
     if let Some(plan) = group.plan().filter(|_| group.is_plan_requested() && !(is_blocked(group) && action.is_some())) {
         return Some(NextStep { action: of_plan(group, plan, look), more });
     }

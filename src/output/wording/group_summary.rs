@@ -64,7 +64,9 @@ pub(crate) fn summary(group: &GroupView, fresh: bool, now: Option<Wall>, look: &
     let is_rebalancing = group.rebalances.frequency.storm.is_some() || verdict == Verdict::Rebalancing;
     let is_quiet = (verdict::is_quiet(group) || group.is_dormant()) && !is_rebalancing;
     let mut facts = facts(group, fresh, now, look);
-    let why = if fresh && (step.is_some() || !is_quiet) { take_why(group, &mut facts, look) } else { None };
+    // The answer to a question about more input is no step against trouble.
+    let has_cause = !is_quiet || (step.is_some() && group.traffic().is_none());
+    let why = if fresh && has_cause { take_why(group, &mut facts, look) } else { None };
     let why = match why {
         Some(cause) if group.has_failed_recovery() => Some(format!("{RECOVERY_FAILED}. {cause}")),
         why => why,
@@ -141,13 +143,11 @@ fn member_in_why(group: &GroupView) -> Option<usize> {
         return group.members.iter().position(|member| member.id == awaited.who.id);
     };
     if cause.supporting_fact_kind() == SupportingFactKind::Load && !cause.has_own_why() {
-        return uneven_member(group);
+        return Some(Imbalance::of(group)?.member());
     }
     // The sentence about a commit that one owner does not move names that owner.
     let of_stuck_commit = || match &cause.found.cause {
-        Cause::StuckCommit { topic, partition, partitions: Some(_), .. } => {
-            group.partitions.iter().find(|row| (&row.topic, row.partition) == (topic, *partition))?.owner
-        }
+        Cause::StuckCommit { partitions: Some(_), .. } => group.partitions[group.partition_named_by_cause()?].owner,
         _ => None,
     };
     let named = cause.member_id().and_then(|id| group.members.iter().position(|member| member.id == *id));
@@ -159,10 +159,31 @@ fn member_with_most_lag(group: &GroupView) -> Option<usize> {
     metrics.loads.iter().position(|load| load.lag == metrics.largest_lag)
 }
 
-/// The member that [`unevenness`] names.
-fn uneven_member(group: &GroupView) -> Option<usize> {
-    let (busiest, load) = group.current_member_loads().most_loaded_member().filter(|_| group.is_unevenly_assigned())?;
-    if (100.0 * (load.produce_rate_over_capacity - 1.0)).round() >= 1.0 { Some(busiest) } else { group.drains?.last }
+/// What is uneven about a group whose members would catch up sooner under another assignment.
+enum Imbalance {
+    /// The member receives this many percent more than it can read.
+    Load { member: usize, excess: f64, is_capacity_assumed: bool },
+    /// The member is the last to catch up.
+    Lag { member: usize },
+}
+
+impl Imbalance {
+    fn of(group: &GroupView) -> Option<Self> {
+        if !group.is_unevenly_assigned() {
+            return None;
+        }
+        let (member, load) = group.current_member_loads().most_loaded_member()?;
+        let excess = (100.0 * (load.produce_rate_over_capacity - 1.0)).round();
+        if excess >= 1.0 {
+            return Some(Self::Load { member, excess, is_capacity_assumed: load.is_capacity_assumed });
+        }
+        Some(Self::Lag { member: group.drains?.last? })
+    }
+
+    fn member(&self) -> usize {
+        let (Self::Load { member, .. } | Self::Lag { member }) = self;
+        *member
+    }
 }
 
 /// All that is worth saying about a group, in the order of Also.
@@ -187,6 +208,7 @@ fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<
         (SupportingFactKind::Rebalances, rebalances),
         (SupportingFactKind::Access, problem(group)),
         (SupportingFactKind::Other, no_plan),
+        (SupportingFactKind::Headroom, if fresh { super::headroom::sentence(group, now, look) } else { None }),
     ];
     let drawbacks = if fresh { super::plan::drawbacks(group) } else { Vec::new() };
     let drawbacks = drawbacks.iter().map(|drawback| (SupportingFactKind::Other, Some(capital(drawback))));
@@ -533,25 +555,21 @@ pub(crate) fn partition(group: &GroupView, finding: &Finding, look: &Look) -> Op
 
 /// What is uneven, if the same members would catch up sooner under another assignment.
 pub(crate) fn unevenness(group: &GroupView, tense: Tense, look: &Look) -> Option<String> {
-    if !group.is_unevenly_assigned() {
-        return None;
-    }
-    let name = |member| Some(look.name(&member::label_at(group, Some(member))?, PART));
-    let (busiest, load) = group.current_member_loads().most_loaded_member()?;
-    let about = if load.is_capacity_assumed { "about " } else { "" };
-    let excess = (100.0 * (load.produce_rate_over_capacity - 1.0)).round();
-    if excess >= 1.0 {
+    let imbalance = Imbalance::of(group)?;
+    let name = look.name(&member::label_at(group, Some(imbalance.member()))?, PART);
+    if let Imbalance::Load { excess, is_capacity_assumed, .. } = imbalance {
+        let about = if is_capacity_assumed { "about " } else { "" };
         let (gets, can, have) = (tense.verb("gets", "got"), tense.verb("can", "could"), tense.verb("have", "had"));
         return Some(format!(
-            "Uneven load: {} {gets} {about}{excess}% more than it {can} read. Others {have} room",
-            name(busiest)?
+            "Uneven load: {name} {gets} {about}{excess}% more than it {can} read. Others {have} room"
         ));
     }
     // These lags are those of the forecast, which may count partitions without a commit.
-    let (last, loads) = (group.drains?.last?, &group.metrics.as_ref()?.loads);
-    let (own, total) = (count(loads.get(last)?.lag), count(loads.iter().map(|load| load.lag).sum::<u128>()));
+    let loads = &group.metrics.as_ref()?.loads;
+    let (own, total) =
+        (count(loads.get(imbalance.member())?.lag), count(loads.iter().map(|load| load.lag).sum::<u128>()));
     let share = if own == total { "all".to_owned() } else { format!("{own} of the") };
-    Some(format!("Uneven lag: {} {} {share} {total} records to read", name(last)?, tense.verb("has", "had")))
+    Some(format!("Uneven lag: {name} {} {share} {total} records to read", tense.verb("has", "had")))
 }
 
 /// That forecasts count more records than the lag does.

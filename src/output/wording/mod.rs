@@ -12,6 +12,7 @@ pub(crate) mod figures;
 pub(crate) mod folded;
 pub(crate) mod group_summary;
 pub(crate) mod hash_changes;
+pub(crate) mod headroom;
 pub(crate) mod member;
 pub(crate) mod metadata;
 pub(crate) mod partition_list;

@@ -6,6 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::switch::Setup;
 use crate::diagnosis::cause::figures::Cause;
 use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
+use crate::diagnosis::forecast::SpareCapacity;
 use crate::diagnosis::plan::{
     BarQuantity, Caveat, Fit, Mark, Options, PartialRecovery, PlanOption, PlanView, PlannedChange, Question,
 };
@@ -14,7 +15,7 @@ use crate::diagnosis::view::GroupView;
 use crate::output::look::Look;
 use crate::output::wording::figures::{likely_time, plural, round_time};
 use crate::output::wording::plan_effect::is_blocked;
-use crate::output::wording::verdict;
+use crate::output::wording::{headroom, verdict};
 
 /// The what-if question, such as `sticky, 2 more members`.
 pub(crate) fn question(question: &Question) -> String {
@@ -32,8 +33,19 @@ pub(crate) fn members(question: &Question) -> Option<String> {
     (by > 0).then(|| plural(by, if question.members > 0 { "more member" } else { "fewer member" }))
 }
 
-/// When the current assignment drains the lag. `None` for a group that keeps up.
+/// When the current assignment drains the lag or, if the group keeps up, how much input it can take.
 pub(crate) fn outcome_now(group: &GroupView) -> Option<String> {
+    if group.traffic().is_some() {
+        let headroom = group.basis.as_ref()?.pace.headroom(group.current_member_loads())?;
+        return Some(if headroom.factor < 1.0 { "falls behind" } else { "keeps up" }.to_owned());
+    }
+    match group.spare_capacity {
+        Some(SpareCapacity::Measured { headroom, .. }) => {
+            return Some(format!("can take {} this input", headroom::times(headroom)));
+        }
+        Some(SpareCapacity::Unknown { .. }) => return Some("capacity unknown".to_owned()),
+        Some(SpareCapacity::NoInput) | None => {}
+    }
     let drains = group.drains.filter(|_| !verdict::is_quiet(group))?;
     match drains.group.drain {
         // A group in trouble may still have a lag, such as one without an owner. A stop needs no forecast.
@@ -71,6 +83,7 @@ pub(crate) fn outcome_then(group: &GroupView, plan: &PlanView) -> [String; 2] {
         _ if !plan.question.without.is_empty() => only("without a silent member".to_owned()),
         // The forecast takes the members' speeds as they are, and the diagnosis says that those would change.
         _ if group.is_plan_ruled_out() => only(format!("{moves}; would not cure the cause")),
+        _ if let Some(effects) = headroom::effect_of(group, plan) => effects.map(|effect| format!("{moves}; {effect}")),
         Drain::Done => only(moves),
         drain => match (partial, drain) {
             (Some(partial), _) => {
@@ -111,7 +124,8 @@ fn outcome(forecast: MemberForecast, range: Option<(Duration, Duration)>) -> Str
 /// Such as `Load now: range`.
 pub(crate) fn title_now(group: &GroupView, measure: BarQuantity, look: &Look) -> String {
     let assignor = group.assignor.as_ref().map_or_default(|name| format!(": {}", look.name(name, 24)));
-    format!("{} now{assignor}", measure.title())
+    let when = group.traffic().map_or_else(|| "now".to_owned(), |traffic| format!("at {traffic} the input"));
+    format!("{} {when}{assignor}", measure.title())
 }
 
 /// Such as `Load if lag-balanced`, or `Lag with 2 more members`.
@@ -223,11 +237,12 @@ pub(crate) fn drawbacks(group: &GroupView) -> Vec<String> {
     }
 }
 
-/// Why no plan is drawn. A group that is not behind has that question only on its Assignment tab.
-pub(crate) fn why_not(group: &GroupView, is_on_tab: bool) -> Option<String> {
+/// Why no plan is drawn.
+pub(crate) fn why_not(group: &GroupView) -> Option<String> {
     if !matches!(group.judgement.verdict, Verdict::Lagging | Verdict::CatchingUp) {
-        return (is_on_tab && group.shown_lag().is_some() && group.plan().is_some())
-            .then(|| "no move would help".to_owned());
+        let words =
+            if group.spare_capacity? == SpareCapacity::NoInput { "no move would help" } else { headroom::BALANCED };
+        return (group.members.len() > 1 && group.plan().is_some()).then(|| words.to_owned());
     }
     let plan = group.plan()?;
     if group.is_plan_ruled_out() {

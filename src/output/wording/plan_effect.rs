@@ -25,13 +25,14 @@ pub(crate) enum PlanEffect {
 
 /// Whether a group has a backlog that a plan could be about. Records in flight are uneven, too.
 pub(crate) fn has_lag_to_balance(group: &GroupView) -> bool {
-    !is_quiet(group) || group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never))
+    let drains = group.drains.is_some_and(|drains| matches!(drains.group.drain, Drain::In(_) | Drain::Never));
+    !is_quiet(group) || (drains && !group.keeps_up())
 }
 
 /// The plan if it would help, whatever Do advises and whichever client the group has. The Assignment tab shows any other.
 pub(crate) fn shown_plan(group: &GroupView) -> Option<&PlanView> {
     let is_shown = group.is_plan_requested_or_advised() || (has_lag_to_balance(group) && group.would_gain());
-    if is_shown { group.plan() } else { None }
+    if is_shown { group.plan() } else { group.plan_to_balance_input() }
 }
 
 /// The effect of the group's plan, or `None` without a plan, and where balancing is beside the point.

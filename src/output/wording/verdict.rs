@@ -4,6 +4,7 @@ use crate::diagnosis::evidence::{LagTotals, PartitionLag, PartitionView, TimeLag
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::verdict::Judgement;
 use crate::diagnosis::view::GroupView;
+use crate::model::figures::plural;
 use crate::model::{At, GroupKind};
 use crate::output::look::Look;
 use crate::output::look::theme::Role;
@@ -64,6 +65,12 @@ pub(crate) fn is_quiet(group: &GroupView) -> bool {
         || (matches!(group.judgement.verdict, Verdict::Ok | Verdict::Empty)
             && group.judgement.severity > Severity::Warn
             && !group.is_falling_behind())
+}
+
+/// Such as `1 of 3 members on KIP-848`, while a group changes its protocol.
+pub(crate) fn migration(group: &GroupView) -> Option<String> {
+    let (migrated, all) = group.kip848_migration()?;
+    Some(format!("{migrated} of {} on KIP-848", plural(all, "member")))
 }
 
 /// The colour of a group's charts and bars.

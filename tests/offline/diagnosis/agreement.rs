@@ -25,7 +25,7 @@ fn a_plan_without_a_member_has_the_forecast_of_the_dashboards_key() {
 
 #[test]
 fn a_plan_without_moves_has_no_steps() {
-    let healthy = plan("quick-fix", "-g shop-shipping --at 01:24:08");
+    let healthy = plan("workweek", "-g shipping --at 18:21:27");
     assert!(healthy.contains("Moves: 0") && !healthy.contains("How to get there"), "{healthy}");
 }
 

@@ -14,6 +14,7 @@
 //! - A group that has run as a service keeps only its daily rest and punctual absences, so its third outage pages like
 //!   the first.
 
+pub(crate) mod capacity;
 mod rest;
 pub(crate) mod saved;
 mod waits;

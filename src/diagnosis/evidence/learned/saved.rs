@@ -9,6 +9,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::capacity::MeasuredCapacity;
 use super::waits::PastWait;
 use super::{LearnedBehavior, UsualCommitPause, Wait, WaitHistory, WaitKind};
 use crate::diagnosis::evidence::ledger::saved::SavedTopic;
@@ -81,6 +82,11 @@ pub(crate) struct SavedGroup {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     kept_up_with: Vec<(MemberHash, f32)>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub capacity: Option<MeasuredCapacity>,
+    /// The highest input that the whole group has kept up with, in records per second.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub highest_input: Option<f32>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     open_wait: Option<SavedWait>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub incident: Option<SavedIncident>,
@@ -143,7 +149,7 @@ pub(crate) struct Seconds(u32);
 
 /// A hash that is stored instead of a member id, which is long and may name a host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-struct MemberHash(u32);
+pub(super) struct MemberHash(u32);
 
 /// The stored form of a [`Wait`].
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -294,6 +300,10 @@ impl SavedGroup {
         Self { kept_up_with: speeds.take(MAX_SAVED_MEMBER_SPEEDS).collect(), ..self }
     }
 
+    pub(crate) fn with_capacity(self, capacity: Option<&MeasuredCapacity>, highest_input: Option<f32>) -> Self {
+        Self { capacity: capacity.map(|all| all.with_slowest(MAX_SAVED_MEMBER_SPEEDS)), highest_input, ..self }
+    }
+
     pub(crate) fn with_ledger(self, ledger: Vec<SavedTopic>) -> Self {
         Self { ledger, ..self }
     }
@@ -404,7 +414,7 @@ impl SavedGroup {
     /// Drops one detail to make the saved group smaller, and returns false if nothing can be dropped. The worst
     /// partition always stays, because it keeps the alert open after a restart.
     pub(crate) fn drop_least_important_detail(&mut self) -> bool {
-        if self.kept_up_with.pop().is_some() {
+        if self.kept_up_with.pop().is_some() || self.highest_input.take().is_some() || self.capacity.take().is_some() {
             return true;
         }
         if self.partitions.len() > 1 {

@@ -31,6 +31,8 @@ pub(crate) use series::{CommitTime, Offsets};
 pub(crate) use speed::{SpeedMeasurement, SpeedRange};
 use window::RateWindow;
 
+const MIN_COMMITS_FOR_EXACT_SPEED: u32 = 4;
+
 /// The consume rate, capacity and lag trend of one consumer, measured from its commits. Methods identify a partition by
 /// its index in the slice of offsets that was passed with each commit.
 #[derive(Debug, Clone, Default)]
@@ -59,6 +61,8 @@ pub(crate) struct ConsumerProgress {
 struct Capacity {
     per_second: f64,
     range: SpeedRange,
+    /// How many commits it was measured over.
+    commit_count: u32,
     measured_at: At,
 }
 
@@ -128,7 +132,8 @@ impl ConsumerProgress {
             let capacity = if level { window.consume_rate.min(window.produce_rate) } else { window.consume_rate };
             let range =
                 self.consume_rate_bounds.map_or_else(|| window.speed_range(samples, lead), |bounds| bounds.speed);
-            self.capacity = Some(Capacity { per_second: capacity, range, measured_at: time.at });
+            self.capacity =
+                Some(Capacity { per_second: capacity, range, commit_count: window.commit_count, measured_at: time.at });
         } else if self
             .capacity
             .is_some_and(|capacity| window.consume_rate > (1.0 + RELATIVE_RATE_NOISE) * capacity.per_second)
@@ -303,9 +308,15 @@ impl ConsumerProgress {
     }
 
     pub(crate) fn speed_measurement(&self, now: At) -> SpeedMeasurement {
+        let capacity = self.unexpired_capacity(now);
+        // A sink commits when its buffer is full, so one commit can hold the work of the step before it.
+        let exact = capacity.filter(|capacity| {
+            capacity.range.is_narrow() && capacity.commit_count >= MIN_COMMITS_FOR_EXACT_SPEED && !self.commits_rarely()
+        });
         SpeedMeasurement {
             commits: self.commits_seen,
-            range: self.unexpired_capacity(now).map(|capacity| capacity.range),
+            range: capacity.map(|capacity| capacity.range),
+            exact_at: exact.map(|capacity| capacity.measured_at),
         }
     }
 

@@ -1,5 +1,7 @@
 //! How exactly a consumer's speed is known. The range begins at its second commit, and narrows with each further one.
 
+use crate::model::At;
+
 /// A range counts as narrow if the true speed is within this share of its middle.
 const MAX_NARROW_ERROR: f64 = 0.2;
 
@@ -42,4 +44,6 @@ pub(crate) struct SpeedMeasurement {
     pub commits: u32,
     /// The range around its capacity; `None` without one.
     pub range: Option<SpeedRange>,
+    /// When that capacity was measured, if it is exact enough to be remembered.
+    pub exact_at: Option<At>,
 }

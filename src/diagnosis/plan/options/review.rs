@@ -151,6 +151,16 @@ impl Basis {
         self.search_options_with_speed_limits(terms, &[])
     }
 
+    /// The same for a group at another input. It keeps the `measured` limits of its partitions, or else the remembered one.
+    pub(crate) fn search_options_for_traffic(
+        &self,
+        terms: OptionRatingSettings,
+        measured: &[PartitionSpeedLimit],
+    ) -> OptionSearchResult {
+        let limits = if measured.is_empty() { &self.remembered_speed_limits() } else { measured };
+        self.search_options_with_speed_limits(terms, limits)
+    }
+
     /// Searches for assignor switches and scale-outs that reduce the lag, and chooses the recommendation. `limits` caps
     /// the consume rates of single partitions. `terms` has the client library and the target drain time.
     pub(in crate::diagnosis::plan) fn search_options_with_speed_limits(

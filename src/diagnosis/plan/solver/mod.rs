@@ -1,5 +1,6 @@
 //! [`Solver`] runs an assignor on a group with the changes of a [`Question`], and forecasts when the lag would be gone.
 
+mod by_input;
 pub(super) mod join_order;
 mod needless_moves;
 mod own_limits;
@@ -299,18 +300,21 @@ impl<'a> Solver<'a> {
         if solved.is_unchanged() { &self.basis.pace } else { &self.cost_weighted_rates }
     }
 
-    /// Makes a lag-balanced plan from the lags alone, for a group without a backlog or without known rates.
+    /// Makes a lag-balanced plan for a group without a backlog, or from the lags alone if the rates are not known.
     fn plan_by_lag(&self, asked: Cow<'a, GroupInput>, max_moves: Option<u32>) -> Solution<'a> {
         // Lag in flight is no reason to move anything.
         let is_in_flight = self.basis.knows_all_write_rates() && !self.basis.has_backlog();
         let mut weighed = Cow::Borrowed(&*asked);
         if is_in_flight {
+            if let Some(solved) = self.plan_by_input(&asked, max_moves) {
+                return Solution { largest_lag_by_move_count: largest_lag_by_move_count(&solved), ..solved };
+            }
             let current = self.forecast_assignment(asked.clone(), Assignment::current(&asked));
             let (frontier, is_whole) = (
                 largest_lag_by_move_count(&current),
                 current.assignment.len() == self.basis.subscribed_partition_count(),
             );
-            // Most groups of a cluster are like this, and need no search.
+            // Without input, even counts are all that a plan can offer.
             if matches!(asked, Cow::Borrowed(_))
                 && is_whole
                 && frontier[0].even

@@ -258,6 +258,14 @@ impl Collector for Scrape {
             "Number of members that would clear the lag within --drain-within.",
             needed,
         )?;
+        let headrooms = groups.iter().filter(|group| group.is_complete);
+        out.gauge(
+            "lagtop_group_headroom_ratio",
+            "The multiple of its present input that a group that keeps up can take.",
+            headrooms.map(|GroupReading { view, .. }| {
+                ([("group", (&view.id).into())], view.headroom().map(|headroom| headroom.factor))
+            }),
+        )?;
         // An alert must keep its route while the cluster cannot be read.
         let owners = reading.view.groups.iter().filter_map(|group| {
             let Ownership { owner, runbook } = group.ownership()?;

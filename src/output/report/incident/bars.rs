@@ -30,8 +30,7 @@ pub(super) fn figure(group: &GroupView, time: &str, look: &Look) -> Option<Figur
         |member: usize| plan.members.get(member).is_none_or(|planned| planned.gained + planned.lost == 0);
     let mut members: Vec<usize> = (0..group.members.len()).collect();
     members.sort_by(|a, b| {
-        bars.member_load_or_lag(*b, AssignmentSide::Current)
-            .total_cmp(&bars.member_load_or_lag(*a, AssignmentSide::Current))
+        bars.meter_value(*b, AssignmentSide::Current).total_cmp(&bars.meter_value(*a, AssignmentSide::Current))
     });
     members.sort_by_key(|member| is_unchanged(*member));
     members.truncate(MAX_MEMBERS);
@@ -94,11 +93,12 @@ fn meter(
     side: AssignmentSide,
     look: &Look,
 ) {
-    let value = bars.member_load_or_lag(member, side);
+    let value = bars.meter_value(member, side);
     let figure = match bars.bar_quantity() {
         BarQuantity::Load => {
             bars.member_loads(side).and_then(|loads| loads.load_of_member(member)).map(|load| load.to_string())
         }
+        BarQuantity::Input => Some(format!("{:.0}%", 100.0 * value)),
         BarQuantity::Lag => bars.member_lag(member, side).map(|lag| lag.cell(look.glyphs().at_least, count)),
     };
     let class = match bars.outlook(member, side) {

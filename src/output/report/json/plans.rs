@@ -5,9 +5,10 @@ use serde::Serialize;
 use crate::assign::metrics::Metrics;
 use crate::assign::switch::Setup;
 use crate::diagnosis::evidence::{Drain, DrainView, MemberForecast, Outlook, Rate, Rates};
-use crate::diagnosis::forecast::{AHEAD, LagSum};
+use crate::diagnosis::forecast::{AHEAD, Headroom, LagSum, SpareCapacity, rounded};
 use crate::diagnosis::plan::{Fit, MemberChange, PlanView, Way};
-use crate::model::{Name, millis};
+use crate::diagnosis::view::GroupView;
+use crate::model::{Name, millis, rfc3339};
 
 /// Records per second.
 #[derive(Debug, Serialize)]
@@ -132,6 +133,40 @@ struct Point {
     moves: u32,
     largest_lag: u128,
     even: bool,
+}
+
+/// How much input a group that keeps up can take.
+#[derive(Debug, Serialize)]
+pub(in crate::output::report) struct HeadroomRow {
+    /// Records per second.
+    input: f64,
+    /// A multiple of that input.
+    factor: f64,
+    busiest_load: f64,
+    planned_factor: Option<f64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    measured_at: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    predates_members: Option<bool>,
+}
+
+impl HeadroomRow {
+    pub(in crate::output::report) fn new(now: Headroom, planned: Option<Headroom>) -> Self {
+        Self {
+            input: rounded(now.input),
+            factor: rounded(now.factor),
+            busiest_load: rounded(now.busiest_member.produce_rate_over_capacity),
+            planned_factor: planned.map(|planned| rounded(planned.factor)),
+            measured_at: None,
+            predates_members: None,
+        }
+    }
+
+    pub(super) fn of_group(group: &GroupView) -> Option<Self> {
+        let SpareCapacity::Measured { headroom, at, predates_members } = group.spare_capacity? else { return None };
+        let row = Self::new(headroom, group.planned_headroom());
+        Some(Self { measured_at: rfc3339(at), predates_members: Some(predates_members), ..row })
+    }
 }
 
 /// An assignor that Kafka ships and that gives the plan, or comes close to it.

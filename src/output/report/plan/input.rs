@@ -89,6 +89,9 @@ pub(crate) struct Input {
     /// How long a rebalance takes.
     #[serde(default)]
     rebalance_ms: Option<u64>,
+    /// The most records per second that one partition is read at, if that is less than a member's capacity.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    partition_speed: Option<f64>,
     /// Why the group has no forecast.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     no_drain: Option<String>,
@@ -293,6 +296,7 @@ impl Input {
             client: None,
             assume_reset: basis.reset.name().to_owned(),
             rebalance_ms: pace.rebalance.map(millis),
+            partition_speed: pace.partition_speed,
             no_drain: pace.none.map(|reason| reason.name().to_owned()),
             start_unknown: false,
             caveat: None,
@@ -358,7 +362,9 @@ impl Saved {
         let mut uncommitted = Vec::new();
         let mut group = GroupInput::default();
         let none = input.no_drain.as_deref().map(NoDrain::from_json_name);
-        let mut pace = Pace { rebalance: input.rebalance_ms.map(Duration::from_millis), none, ..Pace::default() };
+        let rebalance = input.rebalance_ms.map(Duration::from_millis);
+        let partition_speed = input.partition_speed.filter(|speed| *speed > 0.0);
+        let mut pace = Pace { partition_speed, rebalance, none, ..Pace::default() };
         let mut places: HashMap<Name, u32> = HashMap::new();
         let partitions: usize = input.topics.iter().filter_map(|topic| topic.lag.as_ref()).map(Vec::len).sum();
         if partitions > MOST_PARTITIONS || input.members.len() > MOST_MEMBERS {

@@ -6,11 +6,12 @@ use serde::Serialize;
 
 use super::input::{Input, Saved};
 use super::{Moved, PlanReport};
+use crate::diagnosis::forecast::Traffic;
 use crate::diagnosis::plan::Question;
 use crate::model::{Name, millis};
 use crate::output::report::hash::GroupRow;
 use crate::output::report::json::options::OptionRow;
-use crate::output::report::json::plans::{self, DrainRow, GroupDrainRow, Judged, MemberLag, Plan, WayRow};
+use crate::output::report::json::plans::{self, DrainRow, GroupDrainRow, HeadroomRow, Judged, MemberLag, Plan, WayRow};
 
 #[derive(Debug, Serialize)]
 pub(super) struct Report<'a> {
@@ -22,6 +23,8 @@ pub(super) struct Report<'a> {
     current: Current,
     plan: Plan,
     likely_drain: Option<LikelyDrain>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    headroom: Option<HeadroomRow>,
     moves: Vec<Move<'a>>,
     way: Option<WayRow>,
     /// The rows that help and that the group can use, the best first.
@@ -56,6 +59,8 @@ struct QuestionRow<'a> {
     members: i32,
     without: &'a [Name],
     partitions: Vec<TopicPartitions<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    traffic: Option<f64>,
 }
 
 #[derive(Debug, Serialize)]
@@ -92,8 +97,8 @@ struct Move<'a> {
 }
 
 pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
-    let Saved { group, kind, basis, .. } = report.saved;
-    let Question { assignor, max_moves, members, without, partitions } = &report.plan().question;
+    let (Saved { group, kind, .. }, basis) = (report.saved, &*report.basis);
+    let Question { assignor, max_moves, members, without, partitions, traffic } = &report.plan().question;
     let ids = || basis.input.members.iter().map(|member| &member.id);
     let current = ids().zip(&report.now.metrics.loads).zip(&report.now.members);
     let current = current.enumerate().filter_map(|(index, ((id, load), drain))| {
@@ -116,6 +121,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             members: *members,
             without,
             partitions: partitions.iter().map(|(topic, n)| TopicPartitions { topic, partitions: *n }).collect(),
+            traffic: traffic.map(Traffic::factor),
         },
         current: Current {
             assignor: basis.assignor.clone(),
@@ -128,6 +134,7 @@ pub(super) fn plan<'a>(report: &'a PlanReport<'a>) -> Report<'a> {
             least_ms: millis(least),
             most_ms: (most < Duration::MAX).then(|| millis(most)),
         }),
+        headroom: report.headroom().map(|(now, planned)| HeadroomRow::new(now, planned)),
         moves: report
             .moves()
             .into_iter()

@@ -8,10 +8,12 @@ mod names;
 mod settings;
 mod text;
 
+use std::borrow::Cow;
+
 use crate::assign::TopicPartition;
 use crate::assign::switch::Setup;
 use crate::diagnosis::cause::lagtop_plan_command;
-use crate::diagnosis::forecast::{Answered, LagSum};
+use crate::diagnosis::forecast::{Answered, Basis, Headroom, LagSum};
 use crate::diagnosis::plan::{
     Answer, OptionRatingSettings, Options, PlanOption, PlanView, PlannedChange, Question, QuestionError,
 };
@@ -42,6 +44,8 @@ pub enum PlanFormat {
 #[derive(Debug)]
 pub(crate) struct PlanReport<'a> {
     saved: &'a Saved,
+    /// That of the saved group, at the input that the question asks about.
+    basis: Cow<'a, Basis>,
     members: MemberDetails,
     now: Answered,
     answer: Answer,
@@ -70,12 +74,17 @@ impl<'a> PlanReport<'a> {
     /// # Errors
     /// If the question makes no sense for this group.
     pub(crate) fn of(saved: &'a Saved, members: MemberDetails, question: &Question) -> Result<Self, QuestionError> {
-        let basis = &saved.basis;
+        let scaled = saved.basis.for_traffic(question)?;
+        let basis = &*scaled;
         let setup =
             basis.consumer_setup(basis.infer_library_if_unknown(members.program.unwrap_or_else(|| basis.program())));
         let terms = OptionRatingSettings { program: setup.program, drain_within: members.drain_within };
         // The answer and the list must have the same plan, and add their members to the same pools.
-        let held = members.held.clone().unwrap_or_else(|| basis.search_options(terms));
+        let held = match (question.traffic, &members.held) {
+            (Some(_), held) => basis.search_options_for_traffic(terms, held.as_ref().map_or(&[], |held| &held.limits)),
+            (None, Some(held)) => held.clone(),
+            (None, None) => basis.search_options(terms),
+        };
         let mut answer = basis.answer_reusing_cached_plans(question, Some(&held), setup.program)?;
         answer.plan.notes.extend(answer.drawbacks.sentences(&|id| members.names.name(id).clone()));
         let by_itself = saved.metadata.as_ref().and_then(|(observation, reader)| {
@@ -86,16 +95,30 @@ impl<'a> PlanReport<'a> {
             let edits: Vec<Edit> = question.partitions.iter().map(count).collect();
             foresee(observation, [reader.clone()], &edits).ok()?.groups.pop()
         });
-        let options = members.options.clone().unwrap_or_else(|| {
+        let diagnosed = if question.traffic.is_some() { None } else { members.options.clone() };
+        let options = diagnosed.unwrap_or_else(|| {
             let options = basis.options(&held, terms);
             match basis.slow_member(&members.capacity_errors) {
                 Some(slow) => options.with_slow_member_options(basis, &slow),
                 None => options,
             }
         });
-        let options = options.with_move_limit(basis, question, (&held, terms)).with_caveat(members.caveat);
+        // The cause of a backlog that only the question makes is known.
+        let caveat = if question.traffic.is_some() && !saved.basis.has_backlog() { None } else { members.caveat };
+        let options = options.with_move_limit(basis, question, (&held, terms)).with_caveat(caveat);
         let now = basis.now(&held.limits);
-        Ok(Self { saved, members, options, setup, now, answer, by_itself, by_start: None, with_statistics: false })
+        Ok(Self {
+            saved,
+            basis: scaled,
+            members,
+            options,
+            setup,
+            now,
+            answer,
+            by_itself,
+            by_start: None,
+            with_statistics: false,
+        })
     }
 
     /// Adds the answer for each of [`Saved::by_start`].
@@ -116,11 +139,12 @@ impl<'a> PlanReport<'a> {
     fn instruction(&self, change: &PlannedChange) -> Option<String> {
         change.assignor_switch_instruction(self.setup, |more_members| {
             let (command, asked) = (lagtop_plan_command(None, &self.saved.group, more_members), &self.plan().question);
+            let command = command? + &asked.traffic.map_or_default(|traffic| format!(" --traffic {traffic}"));
             match asked.max_moves {
                 Some(moves) if usize::try_from(asked.members) == Ok(more_members) => {
-                    Some(format!("{} --max-moves {moves}", command?))
+                    Some(format!("{command} --max-moves {moves}"))
                 }
-                _ => command,
+                _ => Some(command),
             }
         })
     }
@@ -162,6 +186,34 @@ impl<'a> PlanReport<'a> {
         let basis = &self.saved.basis;
         let is_lower_bound = basis.pace.lacks_lag_of(&basis.input.members.get(index)?.owned);
         Some(LagSum { records: self.now.metrics.loads.get(index)?.lag, is_lower_bound })
+    }
+
+    /// How much input the group can take now and under the plan, if it has no backlog or the question is about its input.
+    fn headroom(&self) -> Option<(Headroom, Option<Headroom>)> {
+        if self.basis.has_backlog() && self.plan().question.traffic.is_none() {
+            return None;
+        }
+        let pace = &self.basis.pace;
+        Some((pace.headroom(&self.basis.current_member_loads())?, pace.headroom(&self.answer.loads())))
+    }
+
+    /// The busiest member's share of the input now and under the plan; `None` unless the group has input and no backlog.
+    fn highest_input_shares(&self) -> Option<[f64; 2]> {
+        let Basis { input, pace, .. } = &*self.basis;
+        let total: f64 = pace.written.iter().flatten().flatten().sum();
+        if self.basis.has_backlog() || !self.basis.knows_all_write_rates() || total <= 0.0 {
+            return None;
+        }
+        let mut planned = vec![0.0; self.plan().members.len()];
+        for (topic, rates) in pace.written.iter().enumerate() {
+            for (partition, rate) in (0..).zip(rates) {
+                if let Some((owner, rate)) = self.answer.owner(topic, partition).zip(*rate) {
+                    planned[owner] += rate;
+                }
+            }
+        }
+        let now = input.members.iter().filter_map(|member| pace.total_write_rate(&member.owned)).fold(0.0, f64::max);
+        Some([now, planned.into_iter().fold(0.0, f64::max)].map(|busiest| busiest / total))
     }
 
     fn has_unknown_lag(&self) -> bool {

@@ -123,7 +123,7 @@ impl PlanReport<'_> {
     }
 
     fn planned_properties(&self) -> String {
-        let basis = &self.saved.basis;
+        let basis = &*self.basis;
         let of_topic = |topic: usize| {
             (0..self.answer.partitions(topic)).filter_map(move |number| {
                 let partition = TopicPartition { topic: topic as u32, partition: number as u32 };

@@ -10,7 +10,8 @@ use crate::assign::{Assignor, TopicPartition};
 use crate::diagnosis::evidence::{DrainView, Outlook};
 use crate::diagnosis::forecast::{AHEAD, LagSum};
 use crate::diagnosis::plan::{
-    Fit, ListedPartition, MemberChange, PlanOption, PlannedChange, PlannedMember, Question, short_topic_names,
+    Fit, ListedPartition, MemberChange, NO_SHARED_LIMIT, PlanOption, PlannedChange, PlannedMember, Question,
+    short_topic_names,
 };
 use crate::metadata::what_if::Foreseen;
 use crate::model::Name;
@@ -18,8 +19,8 @@ use crate::model::figures::{count, duration, plural};
 use crate::output::look::{Charset, Look};
 use crate::output::report::document::{Document, Part, Title};
 use crate::output::wording::figures::likely_time;
-use crate::output::wording::partition_list;
-use crate::output::wording::plan::{check_before_options, effort, mark_suffix};
+use crate::output::wording::plan::{check_before_options, effort, mark_suffix, question};
+use crate::output::wording::{headroom, partition_list};
 
 /// The most moves that are listed.
 const LISTED: usize = 50;
@@ -89,8 +90,8 @@ fn answer_for_each_start(saved: &Saved, starts: &[PlanReport<'_>; 2], charset: C
 }
 
 fn head(report: &PlanReport<'_>) -> [Part; 2] {
-    let Saved { group, kind, taken_at, simulated, basis, .. } = report.saved;
-    let plan = report.plan();
+    let Saved { group, kind, taken_at, simulated, .. } = report.saved;
+    let (basis, plan) = (&*report.basis, report.plan());
     let mut words = vec![group.to_string(), kind.clone()];
     if let Some(assignor) = &basis.assignor {
         words.push(format!("{assignor} now"));
@@ -116,7 +117,7 @@ fn head(report: &PlanReport<'_>) -> [Part; 2] {
         let then = report.answer.drain_range().map_or_else(|| drains(&plan.drains, &then), likely_time);
         format!("Drains now: {now}. With {}: {then}, {moves}.", plan.assignor)
     };
-    let mut lines = vec![sentence];
+    let mut lines: Vec<String> = balance(report).into_iter().chain([sentence]).collect();
     // The dashboard's keys for more and fewer members keep the assignor, so their forecast is here too.
     let change = match &plan.question.without[..] {
         [] => crate::output::wording::plan::members(&plan.question),
@@ -126,12 +127,35 @@ fn head(report: &PlanReport<'_>) -> [Part; 2] {
     let own = basis.current_assignor().filter(|own| *own != plan.assignor && change.is_some());
     let unswitched = own.and_then(|assignor| {
         let question = Question { assignor, max_moves: None, ..plan.question.clone() };
-        basis.answer_reusing_cached_plans(&question, report.members.held.as_ref(), report.setup.program).ok()
+        let held = if question.traffic.is_some() { None } else { report.members.held.as_ref() };
+        basis.answer_reusing_cached_plans(&question, held, report.setup.program).ok()
     });
     if let Some((alone, members)) = unswitched.map(|answer| answer.plan).zip(change) {
         lines.push(format!("With {members} alone, still under {}: {}.", alone.assignor, alone.drains.group));
     }
     [Part::Heading(2, words.join("  ")), Part::Lines(lines)]
+}
+
+/// What the plan does for a group that keeps up, or for one at another input.
+fn balance(report: &PlanReport<'_>) -> Option<String> {
+    let (plan, name) = (report.plan(), question(&report.plan().question));
+    let is_balanced = plan.question == Question::default() && plan.members.iter().all(|member| member.gained == 0);
+    let Some((now, then)) = report.headroom() else {
+        let [now, then] = report.highest_input_shares()?.map(|share| 100.0 * share);
+        let planned = if is_balanced { "It is balanced".to_owned() } else { format!("With {name}: {then:.0}%") };
+        return Some(format!("It keeps up, and the busiest member gets {now:.0}% of the input. {planned}."));
+    };
+    Some(match (plan.question.traffic, then) {
+        (Some(traffic), Some(then)) => {
+            let is_hopeless = now.factor < 1.0 && report.options.marked().is_none();
+            let limit = if is_hopeless { format!(" {}.", headroom::NO_OPTION_HELPS) } else { String::new() };
+            format!("{}. With {name}: {}.{limit}", headroom::at_traffic(traffic, now), then.busiest_member)
+        }
+        _ if is_balanced => {
+            format!("{}. It is balanced.", headroom::comparison(now, None))
+        }
+        _ => format!("{}.", headroom::comparison(now, then.map(|then| (name.as_str(), then)))),
+    })
 }
 
 /// When a group drains its lag. If that is never or unknown, the reason follows.
@@ -245,7 +269,7 @@ fn figures(report: &PlanReport<'_>, charset: Charset) -> Part {
 }
 
 fn moves(report: &PlanReport<'_>) -> [Part; 2] {
-    let rates = &report.saved.basis.pace;
+    let rates = &report.basis.pace;
     let input = |moved: &Moved<'_>| rates.written(moved.id);
     let mut moves = report.moves();
     moves.sort_by(|a, b| {
@@ -344,7 +368,10 @@ fn options(report: &PlanReport<'_>) -> Vec<Part> {
     };
     let check = check_before_options(options).map(str::to_owned);
     let steps = check.into_iter().chain(options.helpful_options_best_first().flat_map(steps));
-    let steps: Vec<String> = steps.collect();
+    let adds_members = options.helpful_options_best_first().any(|option| option.added_members > 0);
+    // With --members, the assumptions say so.
+    let is_unsaid = adds_members && report.plan().question.members <= 0;
+    let steps: Vec<String> = steps.chain(is_unsaid.then(|| NO_SHARED_LIMIT.to_owned())).collect();
     parts.extend((!steps.is_empty()).then(|| Part::list(steps)));
     parts
 }

@@ -6,6 +6,7 @@ pub(super) mod key;
 pub(super) mod map;
 
 use crate::assign::Assignor;
+use crate::diagnosis::forecast::Traffic;
 use crate::diagnosis::view::Breakdown;
 use crate::output::tui::keymap::key::Key::{
     self, BackTab, Backspace, Char, Ctrl, Down, End, Enter, Esc, Function, Home, Left, PageDown, PageUp, Right, Tab, Up,
@@ -98,6 +99,8 @@ pub enum Change {
     To(Assignor),
     More,
     Fewer,
+    /// This multiple of the input.
+    Traffic(Traffic),
     /// The lag-balanced plan with a quarter fewer moves. After the fewest that help, it has no limit again.
     Moves,
     /// Reset the question.

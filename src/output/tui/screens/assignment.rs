@@ -20,12 +20,13 @@ use crate::output::tui::keymap::{Change, Command};
 use crate::output::tui::state::{Focus, State};
 use crate::output::tui::widgets::table::Listed;
 use crate::output::wording::figures::plural;
+use crate::output::wording::plan_effect::shown_plan;
 
 use crate::output::wording::{plan, verdict};
 
 pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Members> {
     let is_fresh = state.is_fresh_group(group);
-    let (rows, plan) = (state.members.visible(), state.drawn_plan(group));
+    let (rows, plan) = (state.members.visible(), shown_plan(group));
     let rows = rows.filter_map(|(_, index, selected)| {
         Some((MemberRow { plan, ..MemberRow::at(group, index)? }, is_fresh, selected))
     });
@@ -36,16 +37,16 @@ pub(super) fn table<'a>(state: &'a State, group: &'a GroupView) -> Listed<'a, Me
     table.subject = format!("{} {}", group.id, plan.is_some());
     table.has_tight_names = true;
     // The figure next to a meter is the one that it shows.
-    if measure(state, group) == BarQuantity::Lag {
+    if measure(group) == BarQuantity::Lag {
         table.swapped = &[("load", "lag"), ("planned-load", "planned-lag")];
     }
     // Two bars leave room for one figure each: the one that they show.
-    table.priorities = match (plan, measure(state, group)) {
+    table.priorities = match (plan, measure(group)) {
         (None, _) => &[],
         (Some(_), _) if usize::from(state.size.0) < WITH_WORD => {
             &[("load", Optional(1)), ("planned-load", Optional(1))]
         }
-        (Some(_), BarQuantity::Load) => &[("lag", Optional(1)), ("planned-lag", Optional(4))],
+        (Some(_), BarQuantity::Load | BarQuantity::Input) => &[("lag", Optional(1)), ("planned-lag", Optional(4))],
         (Some(_), BarQuantity::Lag) => &[("load", Optional(1)), ("planned-load", Optional(1))],
     };
     table
@@ -59,7 +60,7 @@ fn folded_row<'a>(state: &State, group: &'a GroupView) -> Option<MemberRow<'a>> 
     if has_cursor || !(2..=state.folded_members(group)).contains(&folded) {
         return None;
     }
-    let busiest = state.member_rows(group).skip(last).max_by(|a, b| a.load_or_lag().total_cmp(&b.load_or_lag()))?;
+    let busiest = state.member_rows(group).skip(last).max_by(|a, b| a.meter_value().total_cmp(&b.meter_value()))?;
     Some(MemberRow { folded, ..busiest })
 }
 
@@ -73,7 +74,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
         first.map(|placed| inner.x + placed.x as u16)
     };
     let divider = x_of(&table.fit(inner.width), &[DIVIDER]);
-    let plan = state.drawn_plan(group).zip(divider);
+    let plan = shown_plan(group).zip(divider);
     let left = plan.map_or(area, |(_, x)| Rect { width: x + 1 - area.x, ..area });
     // The frames of both halves run through the table, so they are drawn after it.
     table.draw_with(canvas, inner, |canvas, row, index, columns| {
@@ -94,7 +95,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, group: &G
     let folded = table.rows.last().map_or(0, |last| last.row.folded.saturating_sub(1));
     let hidden = state.members.len() - window.len() - folded;
     let mut now = Panel { has_focus, ..current(canvas, left, state, group) };
-    let why_not = is_fresh.then(|| plan::why_not(group, state.tab().is_some())).flatten();
+    let why_not = is_fresh.then(|| plan::why_not(group)).flatten();
     if let Some(why_not) = why_not.filter(|_| plan.is_none()) {
         let outcome = &now.footer.0;
         let both = if outcome.is_empty() { why_not } else { format!("{outcome}; {why_not}") };
@@ -141,8 +142,8 @@ pub(super) fn draw_recommendation(canvas: &mut Canvas<'_>, area: Rect, state: &S
     canvas.put(area.x, area.y, area.width, &canvas.look.text(&words), Style::new());
 }
 
-fn measure(state: &State, group: &GroupView) -> BarQuantity {
-    group.bar_chart(state.drawn_plan(group).is_some()).bar_quantity()
+fn measure(group: &GroupView) -> BarQuantity {
+    group.bar_chart(shown_plan(group).is_some()).bar_quantity()
 }
 
 /// The style of a forecast: only one that never ends is a reason to act.
@@ -161,7 +162,7 @@ fn current(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView) ->
     let outcome = plan::outcome_now(group).filter(|_| state.is_fresh_group(group)).unwrap_or_default();
     let of = if group.last_generation { " of the last generation" } else { "" };
     let (title, members) =
-        (plan::title_now(group, measure(state, group), look), format!("{}{of}", plural(group.members_now(), "member")));
+        (plan::title_now(group, measure(group), look), format!("{}{of}", plural(group.members_now(), "member")));
     // The lists have bare numbers if there is one topic, so the frame names it.
     let on_topic = group.bar_chart(false).only_topic().map(|topic| format!("{members} on {}", look.full(topic)));
     let room = canvas.frames.label_room(area).saturating_sub(text::width(&title) + " ─ ".chars().count());
@@ -176,7 +177,7 @@ fn planned(canvas: &Canvas<'_>, area: Rect, state: &State, group: &GroupView, pl
     let room = canvas.frames.label_room(area);
     let title = text::first_fitting(
         [
-            plan::title_then(group, plan, measure(state, group)),
+            plan::title_then(group, plan, measure(group)),
             plan::question(&plan.question),
             plan.assignor.to_string(),
             "then".to_owned(),

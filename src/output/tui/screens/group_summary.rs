@@ -57,7 +57,7 @@ fn facts(state: &State, group: &GroupView, room: usize) -> String {
     let gap = group.log_gap.map(|gap| detail_log::gap_word(gap).to_owned());
     let facts: Vec<String> = [
         group.owning_team().map(|owner| format!("owner {owner}")),
-        shows_state.then(|| group.kind.to_string()),
+        verdict::migration(group).or_else(|| shows_state.then(|| group.kind.to_string())),
         shows_state.then(|| group.state.to_string()),
         gap,
         besides,

@@ -180,12 +180,19 @@ pub(super) fn table_of<'a>(
 ) -> Listed<'a, Groups> {
     let has_default_columns =
         state.columns.of(Table::Groups).is_none() && state.columns.page == 0 && state.group_sort == Sort::default();
+    let groups: Vec<_> = groups.collect();
+    let omits_type = has_default_columns && groups.iter().all(|(group, _)| group.state == GroupState::Stable);
     let row = |(group, is_selected): (&'a GroupView, bool)| {
         let is_marked = state.marked.contains(&group.id);
         let omits_state = has_default_columns && group.state == GroupState::Stable;
-        (GroupRow { is_marked, omits_state, ..GroupRow::of(group) }, state.is_fresh_group(group), is_selected)
+        (
+            GroupRow { is_marked, omits_state, omits_type, ..GroupRow::of(group) },
+            state.is_fresh_group(group),
+            is_selected,
+        )
     };
-    let mut table = Listed::new(state, groups.map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
+    let mut table =
+        Listed::new(state, groups.into_iter().map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
     table.field = Some(Field::Group);
     if state.size.0 >= WITH_MAIN_FIGURES {
         let rebalances_often = state.view.groups.iter().any(|group| {

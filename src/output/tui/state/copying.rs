@@ -2,6 +2,7 @@
 
 use crate::diagnosis::view::GroupView;
 use crate::output::tui::state::{Screen, State, Tab};
+use crate::output::wording::plan_effect::shown_plan;
 use crate::output::wording::{advice, plan_properties};
 
 /// What is copied instead of the selected name.
@@ -36,7 +37,7 @@ impl State {
         };
         let copied = if advice::built_in_step(group).is_some() {
             Copied::Setting
-        } else if self.drawn_plan(group).is_some() && plan_properties::applicable(group).is_some() {
+        } else if shown_plan(group).is_some() && plan_properties::applicable(group).is_some() {
             Copied::Plan
         } else if is_on_details && advice::has_commands(group) {
             Copied::Step

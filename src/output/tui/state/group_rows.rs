@@ -10,6 +10,7 @@ use crate::output::table::partitions::{PartitionRow, Partitions};
 use crate::output::table::slices::topics_of;
 use crate::output::table::sorting::Sort;
 use crate::output::tui::state::State;
+use crate::output::wording::plan_effect::shown_plan;
 
 /// Sorted rows, and what they were made from.
 #[derive(Debug, Default)]
@@ -39,7 +40,7 @@ impl State {
         &self,
         group: &'a GroupView,
     ) -> impl DoubleEndedIterator<Item = MemberRow<'a>> {
-        let plan = self.drawn_plan(group);
+        let plan = shown_plan(group);
         self.members.indexes().filter_map(move |index| Some(MemberRow { plan, ..MemberRow::at(group, index)? }))
     }
 
@@ -55,7 +56,7 @@ impl State {
         let shown = self.shown_group();
         let polled = shown.and_then(|group| self.view.group(&group.id));
         let group = polled.filter(|_| self.asked.is_none()).map(Arc::downgrade);
-        let plan = shown.and_then(|group| self.drawn_plan(group));
+        let plan = shown.and_then(shown_plan);
         let query = Query {
             has_plan: plan.is_some(),
             sorts: (self.member_sort, self.partition_sort),

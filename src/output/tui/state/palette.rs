@@ -12,7 +12,7 @@ use crate::model::pattern::split;
 use crate::model::{At, Name, millis};
 use crate::output::look::theme::Theme;
 use crate::output::tui::keymap::action::Invocation;
-use crate::output::tui::keymap::{Command, Place};
+use crate::output::tui::keymap::{Change, Command, Place};
 use crate::output::tui::state::State;
 use crate::output::tui::state::columns::names_of;
 use crate::output::tui::state::travel::moment;
@@ -52,8 +52,8 @@ pub enum Run {
     OpenGroup(Name),
     /// Milliseconds.
     Interval(u64),
-    /// An assignor for the open group's what-if question.
-    Assignor(Assignor),
+    /// A change to the open group's what-if question.
+    Ask(Change),
     Theme(&'static str),
     /// What hypothetical changes of topics and brokers would do.
     WhatIf(String),
@@ -124,6 +124,8 @@ fn find(state: &State, text: &str) -> Vec<Entry> {
     // An example, so that the command can be found. Tab takes it into the line.
     let example = typed(state, "at -20m").filter(|_| typed(state, text).is_none());
     found.extend(example.and_then(|entry| Some((fits(&entry.words, "go back to a time ago", &wanted)?, entry))));
+    let example = typed(state, "traffic 3x").filter(|_| place == Place::Group && typed(state, text).is_none());
+    found.extend(example.and_then(|entry| Some((fits(&entry.words, "more input headroom", &wanted)?, entry))));
     // There are many values, so they are listed only once the user has typed something.
     if !wanted.is_empty() {
         found.extend(with_values(state, place, &wanted));
@@ -168,7 +170,7 @@ fn with_values(state: &State, place: Place, wanted: &[String]) -> Vec<(u32, Entr
     if place == Place::Group {
         for assignor in Assignor::ALL {
             let help = || "what if: this assignor".to_owned();
-            offer(format!("assignor {assignor}"), &help, &|| Run::Assignor(assignor));
+            offer(format!("assignor {assignor}"), &help, &|| Run::Ask(Change::To(assignor)));
         }
     }
     for group in &state.view.groups {
@@ -279,6 +281,9 @@ fn typed(state: &State, text: &str) -> Option<Entry> {
         "speed" if state.travel.moment.is_some() => {
             let speed = value.trim_start_matches('x').parse().ok().and_then(Speed::of)?;
             Some(entry("how fast time passes: 0.25 to 64", Run::Speed(speed)))
+        }
+        "traffic" if state.shown_group().is_some() => {
+            Some(entry("what if: this multiple of the input", Run::Ask(Change::Traffic(value.parse().ok()?))))
         }
         "record" if !state.replay => Some(entry("record to this file", Run::Record(value.into()))),
         "interval" => {

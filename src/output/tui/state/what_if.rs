@@ -8,8 +8,8 @@ use crate::diagnosis::view::{GroupView, what_if};
 use crate::model::Name;
 use crate::output::tui::keymap::Change;
 use crate::output::tui::state::breakdown::Summing;
-use crate::output::tui::state::{Screen, State, Tab};
-use crate::output::wording::plan_effect::{has_lag_to_balance, shown_plan};
+use crate::output::tui::state::{Screen, State};
+use crate::output::wording::plan_effect::shown_plan;
 use crate::output::wording::verdict::is_quiet;
 
 /// A question about the open group, and the view that answers it.
@@ -40,25 +40,11 @@ impl State {
         asked.filter(|asked| asked.id == group.id).unwrap_or_else(|| group.with_recommended_plan())
     }
 
-    /// The plan in the right half. A group that is behind has that half only if the plan would help. The tab of any other
-    /// group has it if the plan changes something.
-    pub(in crate::output::tui) fn drawn_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
-        // Without any lag, a plan has nothing to go by.
-        let is_on_time = group.shown_lag().is_some() && !has_lag_to_balance(group);
-        let on_tab = if is_on_time && matches!(self.tab(), Some((Tab::Assignment, _))) { group.plan() } else { None };
-        on_tab.filter(|plan| plan.members.iter().any(|member| member.gained > 0)).or_else(|| shown_plan(group))
-    }
-
     /// The option that Do means, if the right half shows another plan that the user did not ask for.
     pub(in crate::output::tui) fn recommended_instead<'a>(&self, group: &'a GroupView) -> Option<&'a PlanOption> {
-        let (drawn, marked) = (self.drawn_plan(group)?, group.highlighted_option()?);
+        let (drawn, marked) = (shown_plan(group)?, group.highlighted_option()?);
         let is_drawn = group.what_if_question_for(marked).as_ref() == Some(&drawn.question);
         (!is_drawn && !group.is_plan_requested() && self.is_fresh_group(group)).then_some(marked)
-    }
-
-    /// The same, unless Do is about another option, or the plan would not help.
-    fn offered_plan<'a>(&self, group: &'a GroupView) -> Option<&'a PlanView> {
-        self.drawn_plan(group).filter(|_| group.should_offer_plan_for_copying())
     }
 
     /// The rows of Options. The left half has the forecast for leaving the group alone, so that is a row only if Do means it.
@@ -82,25 +68,29 @@ impl State {
     /// What `a` draws for a group with options: the one that Do means, the others, and then the assignors without a row.
     /// `None` if the user has asked for something else, such as other members, which must then stay.
     fn next_option(&self) -> Option<Question> {
-        let group = self.asked_group()?.unpacked().with_recommended_plan();
+        // Another input has other options.
+        let at_other_input =
+            self.asked.as_ref().and_then(|asked| asked.view.as_ref()).filter(|view| view.traffic().is_some());
+        let group = at_other_input.or_else(|| Some(self.asked_group()?.unpacked().with_recommended_plan()))?;
         let mut options = self.listed_options(group);
         let marked = options.iter().position(|option| Some(*option) == group.highlighted_option());
         options.rotate_left(marked.unwrap_or(0));
         let mut questions: Vec<Question> =
             options.into_iter().filter_map(|option| group.what_if_question_for(option)).collect();
         let first = questions.first()?.clone();
-        for other in Assignor::ALL.into_iter().filter(|assignor| is_offered(group, *assignor)).map(Question::of) {
+        let with_assignor = |assignor| Question { traffic: group.traffic(), ..Question::of(assignor) };
+        for other in Assignor::ALL.into_iter().filter(|assignor| is_offered(group, *assignor)).map(with_assignor) {
             if !questions.contains(&other) {
                 questions.push(other);
             }
         }
-        let drawn = match (&self.asked, self.offered_plan(group)) {
+        let drawn = match (&self.asked, offered_plan(group)) {
             (Some(asked), _) => &asked.question,
             (None, Some(plan)) if plan.question == first || group.is_plan_requested() => &plan.question,
             (None, _) => return Some(first),
         };
         // A plan that is drawn without being asked for ends the round, so nothing may come after it.
-        let usual = self.offered_plan(group).map(|plan| &plan.question);
+        let usual = offered_plan(group).map(|plan| &plan.question);
         questions.sort_by_key(|question| Some(question) == usual);
         let position = questions.iter().position(|question| question == drawn)?;
         Some(questions.swap_remove((position + 1) % questions.len()))
@@ -177,7 +167,7 @@ impl State {
 
     /// Asks a question, unless the screen answers it without being asked.
     fn pose(&mut self, question: Question, is_assignor_chosen: bool) {
-        let usual = self.asked_group().and_then(|group| self.offered_plan(group.with_recommended_plan()));
+        let usual = self.asked_group().and_then(|group| offered_plan(group.with_recommended_plan()));
         let is_usual =
             usual.is_some_and(|plan| plan.question == question) || (!is_assignor_chosen && question.is_plain());
         let view = self.asked.take().and_then(|asked| asked.view);
@@ -200,11 +190,14 @@ impl State {
             group.advised_reassignment().filter(|advised| advised.assignor.is_built_in() && self.asked.is_none());
         let advised = self.next_option().or(advised);
         let was_chosen = self.asked.as_ref().is_some_and(|asked| asked.is_assignor_chosen);
-        let changes_members = matches!(change, Change::More | Change::Fewer);
-        if changes_members && self.asked.is_none() {
-            question = Question::of(group.current_assignor().unwrap_or(plan.assignor));
+        let keeps_assignor = matches!(change, Change::More | Change::Fewer | Change::Traffic(_));
+        if matches!(change, Change::More | Change::Fewer) && !was_chosen {
+            question.assignor = group.current_assignor().unwrap_or(plan.assignor);
         }
-        let shows_balanced = self.offered_plan(group).is_some_and(|_| question.assignor == Assignor::LagBalanced);
+        if keeps_assignor && self.asked.is_none() {
+            question = Question::of(question.assignor);
+        }
+        let shows_balanced = offered_plan(group).is_some_and(|_| question.assignor == Assignor::LagBalanced);
         match change {
             Change::Nothing => {
                 self.asked = None;
@@ -220,6 +213,7 @@ impl State {
                 question.assignor = assignor;
                 question.max_moves = None;
             }
+            Change::Traffic(traffic) => question.traffic = Some(traffic),
             Change::More => question.members = (question.members + 1).min(MOST_MEMBERS),
             Change::Fewer => question.members -= 1,
             // A quarter fewer moves each time. Only lag-balanced can do with fewer.
@@ -228,9 +222,14 @@ impl State {
             }
             Change::Moves => question = Question { assignor: Assignor::LagBalanced, ..question },
         }
-        self.pose(question, was_chosen || !changes_members);
+        self.pose(question, was_chosen || !keeps_assignor);
         self.arrange(true);
     }
+}
+
+/// The plan in the right half, unless Do is about another option, or the plan would not help.
+fn offered_plan(group: &GroupView) -> Option<&PlanView> {
+    shown_plan(group).filter(|_| group.should_offer_plan_for_copying())
 }
 
 /// Whether the group's protocol supports an assignor, or it is not part of Kafka.

@@ -4,6 +4,7 @@ use super::*;
 use crate::output::tui::canvas::Frames;
 use crate::output::tui::layout;
 use crate::output::wording::group_summary::summary;
+use crate::output::wording::plan_effect::shown_plan;
 
 /// The first thing that is wrong with the list of a view, at any of three sizes.
 pub(crate) fn fault(view: &View) -> Option<(&'static str, String)> {
@@ -33,14 +34,14 @@ fn fault_of(bench: &Bench) -> Option<&'static str> {
     if panels.into_iter().any(|panel| !panel.is_empty() && within(Frames::Whole.inner(panel)).is_empty()) {
         return Some("a panel is empty");
     }
-    let is_plan_drawn = state.drawn_plan(group).is_some() && within(areas.members).contains("lagbalanced");
+    let is_plan_drawn = shown_plan(group).is_some() && within(areas.members).contains("lagbalanced");
     if group.would_gain() && !crate::output::wording::verdict::is_quiet(group) && !is_plan_drawn {
         return Some("a plan that would help is not drawn");
     }
     if action.contains("the backlog drains in") && within(areas.members).contains("noforecastyet") {
         return Some("Do has a drain time, and the assignment has none");
     }
-    match state.drawn_plan(group) {
+    match shown_plan(group) {
         Some(_) if group.is_plan_ruled_out() => Some("a plan is drawn that the cause rules out"),
         Some(plan) if action.starts_with("Move ") && !action.starts_with(&format!("Move {} ", plan.moves)) => {
             Some("Do has other moves than the plan")

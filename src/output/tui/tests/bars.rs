@@ -1,5 +1,6 @@
 //! The picture of the two assignments: meters, the lists beside them, and the row of unchanged members.
 
+use crate::output::wording::plan_effect::shown_plan;
 use std::collections::BTreeSet;
 
 use super::mission::with_real_names;
@@ -64,7 +65,7 @@ fn a_meter_has_one_colour_which_says_whether_the_member_keeps_up() {
 /// The cells and the true value of each meter in both halves.
 fn drawn_meters(bench: &Bench) -> Vec<(f64, f64)> {
     let state = &bench.state;
-    let Some(group) = state.selected_group().filter(|group| state.drawn_plan(group).is_some()) else {
+    let Some(group) = state.selected_group().filter(|group| shown_plan(group).is_some()) else {
         return Vec::new();
     };
     let (chart, mut meters) = (group.bar_chart(true), Vec::new());
@@ -77,7 +78,7 @@ fn drawn_meters(bench: &Bench) -> Vec<(f64, f64)> {
             if half.contains('▶') {
                 continue;
             }
-            let value = chart.member_load_or_lag(member, side).abs().min(chart.value_at_full_width());
+            let value = chart.meter_value(member, side).abs().min(chart.value_at_full_width());
             meters.push((half.matches('■').count() as f64, value));
         }
     }

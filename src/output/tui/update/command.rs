@@ -6,7 +6,7 @@ use crate::model::Name;
 use crate::model::frame::Order;
 use crate::output::look::theme::Theme;
 use crate::output::table::sorting::SortChange;
-use crate::output::tui::keymap::{Change, Command};
+use crate::output::tui::keymap::Command;
 use crate::output::tui::state::clusters::Overview;
 use crate::output::tui::state::cursor::{end, page, step};
 use crate::output::tui::state::narration::Narration;
@@ -33,7 +33,7 @@ pub(super) fn run(state: &mut State, run: Run, effects: &mut Vec<Effect>) {
         Run::Record(path) => travel::record(state, Some(path), effects),
         Run::Interval(milliseconds) => poll_every(state, milliseconds, effects),
         Run::Theme(name) => state.look.theme = state.look.theme.switched(name),
-        Run::Assignor(assignor) => state.ask(Change::To(assignor)),
+        Run::Ask(change) => state.ask(change),
         // A form was chosen, and needs its names and numbers.
         Run::WhatIf(text) if FORMS.iter().any(|(form, _)| *form == text) => {
             let start = text.split_inclusive(':').next().unwrap_or_default();

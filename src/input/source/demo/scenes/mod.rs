@@ -6,6 +6,7 @@
 mod access;
 mod broker;
 mod crash;
+mod headroom;
 mod idle;
 mod migration;
 mod partitions;
@@ -22,9 +23,10 @@ use std::time::Duration;
 use super::Time;
 use crate::model::name::safe;
 
-/// The first of them make the tour, in this order. The fault of a broker would spoil all others.
+/// The first of them make the tour, in this order. The fault of a broker would spoil all others, and the
+/// headroom needs a group that keeps up.
 const TOURED: usize = 10;
-const SCENES: [&Scene; 11] = [
+const SCENES: [&Scene; 12] = [
     &skew::SCENE,
     &idle::SCENE,
     &storm::SCENE,
@@ -36,6 +38,7 @@ const SCENES: [&Scene; 11] = [
     &transaction::SCENE,
     &access::SCENE,
     &broker::SCENE,
+    &headroom::SCENE,
 ];
 
 /// The name of the scenario that plays all scenes.

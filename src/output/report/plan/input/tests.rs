@@ -21,6 +21,7 @@ fn saved() -> Saved {
     input.members[1].generation = Some(4);
     input.departed = vec![FormerMember { id: "d".into(), owned: vec![tp(0, 1)] }];
     let pace = Pace {
+        partition_speed: Some(12.5),
         written: vec![vec![Some(0.125), None], Vec::new()],
         consumed: vec![vec![None, Some(2.5)]],
         backlog: vec![vec![0, 70], Vec::new()],
