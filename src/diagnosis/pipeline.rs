@@ -181,6 +181,7 @@ impl Pipeline<'_> {
             tracker: &memory.evidence_tracker,
             backlog_history: &memory.backlog_history,
             held_plan: memory.plan.held(),
+            capacity: memory.headroom.capacity(),
             settings: AdviceSettings {
                 target_drain_time: preferences.drain_within,
                 shows_advice: preferences.advice,

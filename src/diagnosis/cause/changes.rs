@@ -88,7 +88,7 @@ impl GroupHistory<'_> {
         changes
     }
 
-    fn unmeasured_changes_since(&self, since: Wall) -> Vec<Change> {
+    pub(super) fn unmeasured_changes_since(&self, since: Wall) -> Vec<Change> {
         let ongoing =
             self.rebalances.ongoing.as_ref().map_or_default(|rebalance| (rebalance.joined.count, rebalance.gone.count));
         let mut members = (self.member_count + ongoing.1).saturating_sub(ongoing.0);
@@ -149,14 +149,13 @@ impl GroupHistory<'_> {
     }
 }
 
-/// Returns the scale-outs, deployments and assignor changes around the group's incidents, oldest first.
-pub(crate) fn membership_changes_of_group(
-    backlog_history: &BacklogHistory,
-    group: &AssessedGroup,
-    cluster: &ClusterTroubles,
+pub(super) fn history_of_group<'a>(
+    backlog_history: &'a BacklogHistory,
+    group: &'a AssessedGroup,
+    cluster: &'a ClusterTroubles,
     started: Wall,
     now: At,
-) -> Vec<Change> {
+) -> GroupHistory<'a> {
     // A member with a backlog that has not committed yet would count as 0.
     let is_measured = |member: &MemberView| {
         let mut partitions = member.partitions.iter().flatten().filter_map(|index| group.partitions.get(*index));
@@ -167,7 +166,7 @@ pub(crate) fn membership_changes_of_group(
         Some(rate) if group.members.iter().all(is_measured) => Some(rate.per_second),
         _ => None,
     };
-    let history = GroupHistory {
+    GroupHistory {
         incidents: group.incidents(),
         rebalances: &group.rebalances,
         cluster_troubles: cluster,
@@ -177,6 +176,5 @@ pub(crate) fn membership_changes_of_group(
         time_lag_threshold: group.thresholds.time_lag,
         monitoring_started_at: started,
         now,
-    };
-    history.membership_changes()
+    }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::attempts::forecast::{ForecastTracker, GroupAfterPoll, MissedForecast};
 use super::attempts::{AddedPartitions, PartitionCounts};
+use super::deployments::{Deployment, DeploymentLog};
 use super::input_past::InputPast;
 use super::lag_rise::{self, LagRise};
 use super::lazy::AdviceCache;
@@ -17,6 +18,7 @@ use super::what_changed::{self, BrokerHistory, CoordinatorHistory, IncidentTimel
 use super::{AdviceContext, Disturbance, changes, deadline};
 use crate::diagnosis::assessment::AssessedGroup;
 use crate::diagnosis::evidence::history::BacklogHistory;
+use crate::diagnosis::evidence::learned::capacity::MeasuredCapacity;
 use crate::diagnosis::evidence::limits::rule_book::CommandConfig;
 use crate::diagnosis::evidence::logs::LogHistories;
 use crate::diagnosis::evidence::{LossDeadline, Retention, Tracker, runs_on_schedule};
@@ -43,6 +45,7 @@ pub(crate) struct CauseContext<'a> {
     pub backlog_history: &'a BacklogHistory,
     /// The rates and backlogs that the group's plans are made from.
     pub held_plan: Option<&'a Arc<HeldPlan>>,
+    pub capacity: Option<&'a MeasuredCapacity>,
     pub settings: AdviceSettings<'a>,
     pub now: At,
 }
@@ -66,6 +69,7 @@ pub(crate) struct CauseMemory {
     partition_counts: PartitionCounts,
     last_disturbance: Option<(Wall, Disturbance)>,
     held_symptoms: HeldSymptoms,
+    deployment_log: DeploymentLog,
     /// Kept only while the group has a backlog.
     forecast_tracker: Option<Box<ForecastTracker>>,
 }
@@ -78,6 +82,8 @@ pub struct ExplainedGroup {
     pub lag_rise: Option<LagRise>,
     /// The changes, such as deployments, that happened around the group's incidents, oldest first.
     pub changes: Vec<Change>,
+    /// Read them with [`Self::deployments`].
+    deployment_list: Option<Arc<Vec<Deployment>>>,
     /// `None` if the group is not behind.
     pub(crate) loss_deadline: Option<LossDeadline>,
     /// Whether the group is in trouble, and that deadline is within the hour.
@@ -93,6 +99,13 @@ pub struct ExplainedGroup {
     /// Set by `--advice=false`. lagtop then hides the advice, but still finds the cause.
     pub(super) is_advice_hidden: bool,
     pub(super) cache: AdviceCache,
+}
+
+impl ExplainedGroup {
+    /// The rollouts that replaced all its members, oldest first.
+    pub fn deployments(&self) -> &[Deployment] {
+        self.deployment_list.as_deref().map_or(&[], Vec::as_slice)
+    }
 }
 
 impl Deref for ExplainedGroup {
@@ -129,7 +142,7 @@ pub(crate) fn prepare(
 ) -> ExplainedGroup {
     let CauseContext { started, now, .. } = context;
     let group = &planned.assessed;
-    let RecentHistory { input_past, lag_rise, changes, missed_forecast } =
+    let RecentHistory { input_past, lag_rise, changes, deployments, missed_forecast } =
         memory.recent_history(group, &shared_causes.broker_history, context).unwrap_or_default();
     let shared_cause = shared_causes.record_group_symptoms(group, lag_rise.as_ref(), now, started);
     let disturbance = Disturbance::currently_blocking(&group.judgement, shared_cause.as_deref());
@@ -158,6 +171,7 @@ pub(crate) fn prepare(
         planned,
         lag_rise,
         changes,
+        deployment_list: deployments,
         input_past,
         last_missed_forecast: missed_forecast,
         added_partitions: memory.partition_counts.added.clone(),
@@ -180,6 +194,7 @@ struct RecentHistory {
     input_past: Option<Arc<InputPast>>,
     lag_rise: Option<LagRise>,
     changes: Vec<Change>,
+    deployments: Option<Arc<Vec<Deployment>>>,
     missed_forecast: Option<Arc<MissedForecast>>,
 }
 
@@ -202,12 +217,13 @@ impl CauseMemory {
         let outages = &brokers.troubles.outages;
         let lag_rise =
             lag_rise::explain_group_lag_rise(context.backlog_history, group, input_past.as_deref(), outages, started);
-        let changes =
-            changes::membership_changes_of_group(context.backlog_history, group, &brokers.troubles, started, now);
+        let history = changes::history_of_group(context.backlog_history, group, &brokers.troubles, started, now);
+        let changes = history.membership_changes();
+        let deployments = self.deployment_log.observe(group, &history, context.capacity);
         let poll =
             GroupAfterPoll { group, basis: group.basis.as_ref(), held_plan: context.held_plan, changes: &changes };
         let missed_forecast = self.check_last_change_against_forecast(poll, started.at(now));
-        Some(RecentHistory { input_past, lag_rise, changes, missed_forecast })
+        Some(RecentHistory { input_past, lag_rise, changes, deployments, missed_forecast })
     }
 
     fn check_last_change_against_forecast(

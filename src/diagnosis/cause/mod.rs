@@ -7,6 +7,7 @@
 //! | `lag_rise` | when the lag rose, and whether the input rose or the throughput fell |
 //! | `input_past` | what timestamps show about a backlog that began before lagtop started |
 //! | `changes` | the scale-outs, deployments and assignor changes around an incident |
+//! | `deployments` | one lasting row for each rollout, also of a healthy group |
 //! | `attempts` | what was changed during the incident, whether it helped, and what the advice waits for |
 //! | `disturbance` | rebalances and outages that still spoil the measured speeds |
 //! | `rejoins` | whether members were restarted, or only rejoined after an outage |
@@ -42,6 +43,7 @@ pub(crate) mod changes;
 pub(crate) mod commands;
 mod culprit;
 mod deadline;
+pub(crate) mod deployments;
 mod disturbance;
 pub(crate) mod figures;
 pub(crate) mod input_past;

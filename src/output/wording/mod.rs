@@ -7,6 +7,7 @@ pub(crate) mod cause;
 pub(crate) mod changes;
 pub(crate) mod cost;
 pub(crate) mod deadlines;
+pub(crate) mod deployment;
 pub(crate) mod event;
 pub(crate) mod figures;
 pub(crate) mod folded;

@@ -23,11 +23,15 @@ struct Tally {
 
 /// Each cause with its number of rebalances, the most frequent first.
 pub(crate) fn by_cause(group: &GroupView, look: &Look) -> Vec<(usize, String)> {
-    let (hour, restart) = (of_last_hour(&group.rebalances), group.rolling_restart());
+    let hour = of_last_hour(&group.rebalances);
+    // A rollout becomes a deployment with its last member. Until then, it is only known while it is recent.
+    let is_deployed = |rebalance: &Rebalance| group.deployments().iter().any(|row| row.contains(rebalance.began));
+    let restart =
+        group.rolling_restart().filter(|restart| !hour.iter().take(restart.rebalances).any(|it| is_deployed(it)));
     let of_restart = restart.map_or(0, |restart| restart.rebalances).min(hour.len());
     let mut tallies: Vec<Tally> = Vec::new();
     let mut before: Option<(&Rebalance, usize)> = None;
-    for rebalance in hour[of_restart..].iter().rev() {
+    for rebalance in hour[of_restart..].iter().rev().filter(|rebalance| !is_deployed(rebalance)) {
         let earlier = before.filter(|(earlier, _)| follows_from(rebalance, earlier));
         let index = earlier.map_or_else(|| tally_of(&mut tallies, group, rebalance), |(_, index)| index);
         tallies[index].rebalances += 1;
@@ -39,7 +43,16 @@ pub(crate) fn by_cause(group: &GroupView, look: &Look) -> Vec<(usize, String)> {
         Some(_) => (rebalances, format!("{} members {words}", members.len())),
     });
     let restart = restart.map(|it| (of_restart, format!("a rolling restart of {}", plural(it.members, "member"))));
-    let mut all: Vec<_> = restart.into_iter().filter(|(count, _)| *count > 0).chain(worded).collect();
+    let deployments = group.deployments().iter().rev().map(|row| {
+        let words = format!(
+            "the deployment of {} at {}",
+            plural(row.members, "member"),
+            look.zone.minute(row.began, Some(row.began))
+        );
+        (hour.iter().filter(|rebalance| row.contains(rebalance.began)).count(), words)
+    });
+    let mut all: Vec<_> =
+        restart.into_iter().chain(deployments).filter(|(count, _)| *count > 0).chain(worded).collect();
     all.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
     all
 }

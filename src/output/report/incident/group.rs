@@ -31,6 +31,7 @@ pub(super) fn parts(incident: &Incident, story: &Story) -> Vec<Part> {
     parts.extend(rates(incident, story));
     parts.extend(assignment::beside_plan(incident, story));
     parts.extend(assignment::folded(incident, story));
+    parts.extend(rebalances::deployments(incident, story));
     parts.push(rebalances::folded(incident, story));
     parts
 }

@@ -8,7 +8,7 @@ use crate::diagnosis::view::GroupView;
 use crate::model::At;
 use crate::model::figures::{and_more, capital, plural};
 use crate::output::report::document::{Part, Table, Title};
-use crate::output::wording::{cause, cost, rebalance};
+use crate::output::wording::{cause, cost, deployment, rebalance};
 
 /// The most that are listed beside other groups, and in the review of a single one.
 const MAX_LISTED: (usize, usize) = (5, 12);
@@ -76,6 +76,21 @@ pub(super) fn folded(incident: &Incident, story: &Story) -> Part {
     });
     let parts = [Part::Text(known), Part::Table(table)].into_iter().chain(comparison);
     Part::Folded(part + &plural(all.len(), "rebalance"), parts.collect())
+}
+
+/// The deployments in the time of the review, if there were any.
+pub(super) fn deployments(incident: &Incident, story: &Story) -> Option<Part> {
+    let (from, now) = (incident.wall(incident.from), incident.wall(incident.last.now));
+    let own = story.last.group.deployments().iter().filter(|row| row.ended >= from);
+    let rows: Vec<_> = own.map(|row| deployment::cells(row, Some(now), &incident.look)).collect();
+    if rows.is_empty() {
+        return None;
+    }
+    let figures = 1..deployment::TITLES.len() - 1;
+    let title = |(column, title)| if figures.contains(&column) { Title::figures(title) } else { Title::text(title) };
+    let label = plural(rows.len(), "deployment");
+    let table = Part::table(deployment::TITLES.into_iter().enumerate().map(title), rows);
+    Some(Part::Folded(label, vec![table, Part::Text(format!("{}.", capital(deployment::STANDSTILL)))]))
 }
 
 /// How often each kind of cause began a rebalance, the most frequent first.

@@ -1,12 +1,16 @@
 //! A review as a document of bounded length: outages, shared causes, the table of incidents, a section for each of the worst
 //! groups, and what is missing.
 
+use std::time::Duration;
+
 use super::table::keep_links;
 use super::{Incident, chart, group};
-use crate::diagnosis::tuning::PAGES_AFTER;
+use crate::diagnosis::tuning::{COMPLETE, PAGES_AFTER};
 use crate::model::figures::{and_more, duration, plural};
+use crate::model::past::spacing;
 use crate::model::{At, Tense};
 use crate::output::report::document::{Document, Figure, Item, Part, words};
+use crate::output::wording::figures::round_time;
 use crate::support::output_file::FileKind;
 
 /// The most words of a review. Sections are added while they fit.
@@ -121,6 +125,22 @@ impl Incident {
         sentences.reduce(|lead, next| format!("{lead} {next}")).unwrap_or_else(|| "No group was in trouble.".to_owned())
     }
 
+    /// Which incidents between `asked` and lagtop's first poll the review may lack.
+    fn incidents_missed_since(&self, asked: At) -> String {
+        let watched = self.time(self.first.now);
+        if self.last.log.is_none() {
+            return format!("Without __consumer_offsets, it misses every incident that had ended by {watched}.");
+        }
+        // Two samples must fall into an incident, and the records must be late at both.
+        let shortest = |age| round_time(2 * spacing(age) + COMPLETE);
+        let (oldest, newest) = (shortest(self.first.now.since(asked)), shortest(Duration::ZERO));
+        format!(
+            "It has only samples of that time. It can miss an incident of up to {oldest} around {}, and of up to {newest} \
+             just before {watched}. Among hundreds of groups, it can miss longer ones.",
+            self.time(asked)
+        )
+    }
+
     /// What the evidence lacks.
     fn missing(&self, notes: Vec<String>) -> Vec<Part> {
         let mut missing = first_of(notes, "more damaged part");
@@ -129,6 +149,9 @@ impl Incident {
             missing.push(format!(
                 "lagtop watched from {watched} on. What was before follows from __consumer_offsets and the times of records."
             ));
+        }
+        if let Some(asked) = self.chosen_from.filter(|asked| *asked < self.first.now) {
+            missing.push(self.incidents_missed_since(asked));
         }
         let gap = |(from, to): &(At, At)| format!("No data from {} to {}.", self.time(*from), self.time(*to));
         missing.extend(first_of(self.timeline.gaps.iter().map(gap).collect(), "more gap"));

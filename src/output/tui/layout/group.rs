@@ -41,6 +41,7 @@ pub(in crate::output::tui) struct GroupAreas {
     pub topics: Rect,
     pub partitions: Rect,
     pub causes: Rect,
+    pub deployments: Rect,
     pub lanes: Rect,
     pub rebalances: Rect,
     /// The lines that scroll: the details, or what changed the hash.
@@ -258,20 +259,23 @@ fn with_spare_rows_in_chart(state: &State, group: &GroupView, mut areas: GroupAr
     areas
 }
 
-/// The causes and the lanes give way to the list if it would have no room, and while a rebalance is unfolded.
+/// The other panels give way to the list if it would have no room, and while a rebalance is unfolded.
 fn rebalances(state: &State, group: &GroupView, areas: GroupAreas, area: Rect) -> GroupAreas {
     let (frames, is_folded) = (Frames::at(state.size), state.expanded.is_empty());
     let hour = rebalance::of_last_hour(&group.rebalances);
     let list = 3 + frames.rows();
-    let mut spare = if is_folded && !hour.is_empty() { area.height.saturating_sub(list) } else { 0 };
+    let mut spare = if is_folded { area.height.saturating_sub(list) } else { 0 };
     let mut take = |wanted: u16, least: u16| {
-        let height = if spare >= least + frames.rows() { (wanted + frames.rows()).min(spare) } else { 0 };
+        let height = if wanted > 0 && spare >= least + frames.rows() { (wanted + frames.rows()).min(spare) } else { 0 };
         spare -= height;
         height
     };
-    let causes = take(rows(state.rebalance_causes.len().max(1)).min(MAX_CAUSE_ROWS).min(area.height / 5), 1);
-
-    let lanes = take(rows(state.lane_count).clamp(1, (area.height / 3).max(1)), 2);
-    let [causes, lanes, rebalances] = Layout::vertical([Length(causes), Length(lanes), Fill(1)]).areas(area);
-    GroupAreas { causes, lanes, rebalances, ..areas }
+    let of_hour = |wanted: u16| if hour.is_empty() { 0 } else { wanted };
+    let causes = take(of_hour(rows(state.rebalance_causes.len().max(1)).min(MAX_CAUSE_ROWS).min(area.height / 5)), 1);
+    let listed = rows(group.deployments().len()).min((area.height / 5).max(2));
+    let deployments = take(listed + u16::from(listed > 0), 2);
+    let lanes = take(of_hour(rows(state.lane_count).clamp(1, (area.height / 3).max(1))), 2);
+    let heights = [Length(causes), Length(deployments), Length(lanes), Fill(1)];
+    let [causes, deployments, lanes, rebalances] = Layout::vertical(heights).areas(area);
+    GroupAreas { causes, deployments, lanes, rebalances, ..areas }
 }

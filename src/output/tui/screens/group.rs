@@ -43,6 +43,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State, tab: Tab,
         Tab::Assignment | Tab::Partitions => {}
         Tab::Rebalances => {
             rebalances::draw(canvas, &areas, state, group);
+            super::deployments::draw(canvas, areas.deployments, state, group);
             lanes::draw(canvas, areas.lanes, state, group);
         }
         Tab::TopicHash => page::topic_hash(canvas, &areas, state, group),

@@ -5,6 +5,7 @@ mod caption;
 mod changes;
 mod chart;
 pub(super) mod clusters;
+mod deployments;
 mod events;
 mod footer;
 mod group;
