@@ -27,7 +27,7 @@ pub(crate) fn pause(rebalance: &Rebalance) -> Option<String> {
         some => format!("{some} of {} paused{took}", plural(of, "partition")),
     };
     let missed = cost.not_consumed.filter(|records| *records > 0);
-    let missed = missed.map_or_else(String::new, |records| format!("; about {} records not consumed", count(records)));
+    let missed = missed.map_or_else(String::new, |records| format!("; about {} records delayed", count(records)));
     Some(paused + &missed)
 }
 
@@ -65,5 +65,5 @@ pub(crate) fn per_hour(group: &GroupView, look: &Look) -> Option<String> {
     let share = (records as f64 / lag as f64 * 100.0).round();
     let share =
         if known && (1.0..=100.0).contains(&share) { format!(" ({share} % of its lag)") } else { String::new() };
-    Some(format!("{about}{} records not consumed{share}", count(records)))
+    Some(format!("{about}{} records delayed{share}", count(records)))
 }

@@ -51,7 +51,7 @@ pub(crate) fn all_named(partitions: &[ListedPartition<'_>], room: usize, look: &
             let prefix = match partitions.len() {
                 _ if index > 0 || partition.topic.is_some() => " ",
                 // A lone number would read as a count.
-                1 => "no. ",
+                1 => "p",
                 _ => "",
             };
             Words { text: format!("{prefix}{}", partition.number), is_late: partition.is_late }
@@ -85,7 +85,7 @@ mod tests {
         let lists = [30, 20, 12, 9].map(|room| plain(&partitions, room, &Look::plain()));
         assert_eq!(lists, ["refunds 0 1, transactions 59", "refunds 0 and 2 more", "3 partitions", "3 parts"]);
         assert_eq!(plain(&partitions[2..], 11, &Look::plain()), "transac~ 59");
-        assert_eq!(plain(&[ListedPartition { topic: None, number: 9, is_late: false }], 9, &Look::plain()), "no. 9");
+        assert_eq!(plain(&[ListedPartition { topic: None, number: 9, is_late: false }], 9, &Look::plain()), "p9");
     }
 
     #[test]
@@ -103,7 +103,7 @@ mod tests {
             let list = plain(&partitions, room, &Look::plain());
             let words: Vec<&str> = list.split([' ', ',']).chain([""]).collect();
             let stands_for = |pair: &[&str]| {
-                let number: i32 = pair[0].parse().ok()?;
+                let number: i32 = pair[0].trim_start_matches('p').parse().ok()?;
                 Some(if pair[1] == "more" || pair[1].starts_with("part") { number } else { 1 })
             };
             assert!(words.windows(2).filter_map(stands_for).sum::<i32>() == count && list.len() <= room, "{list}");

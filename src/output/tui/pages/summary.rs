@@ -45,9 +45,9 @@ impl FittedSummary {
         }
         Self {
             title: title(look, Frames::at(state.size).label_room(panel), group, &summary.what),
+            has_steps: is_fresh && summary.is_actionable && advice::has_commands(group),
             summary,
             details_key: (!is_on_details).then(|| state.keymap.key(Command::Detail)),
-            has_steps: is_fresh && advice::has_commands(group),
         }
     }
 

@@ -102,6 +102,8 @@ fn word(state: &State, binding: &Binding) -> Option<String> {
         }
         Command::NextPane => tab.is_some(),
         Command::Sample => tab == Some(Tab::Partitions) && !state.replay,
+        // The keys for the past have their own hint for it.
+        Command::Pause => in_the_past(state).is_empty(),
         Command::Quit => state.overview == Overview::None,
         Command::Ask(_) => tab != Some(Tab::Partitions) && group.is_some_and(|group| group.basis.is_some()),
         Command::Copy => match state.copied() {

@@ -61,7 +61,7 @@ fn the_list_draws_the_plan_beside_another_step_and_a_and_y_follow_the_options() 
     let mut bench = recorded("assignment/new-group-backlog", "12:11:50", "billing", (80, 24));
     bench.assert_shows(&["Switch to the roundrobin", "Lag now: range", "Lag if lag-balanced", "▶ roundrobin", "3 4 5"]);
     assert!(
-        bench.line_with("3 4 5").trim_end().ends_with("3 4 5  no. 0"),
+        bench.line_with("3 4 5").trim_end().ends_with("3 4 5  p0"),
         "it keeps three and gets one: {}",
         bench.text()
     );
