@@ -1,5 +1,5 @@
 //! Scores verdicts and advice on seeded workloads: `cargo bench --bench simulation -- FIRST COUNT`.
-//! A further argument runs only one part: `verdicts`, `advice`, `skew`, `recovery` or `witness`.
+//! A further argument runs only one part: `verdicts`, `advice`, `skew`, `recovery`, `witness` or `headroom`.
 //! The seeds that miss a goal follow each table. docs/reference/accuracy.md has the method and the results.
 #![allow(clippy::print_stdout, clippy::expect_used, dead_code, unused_imports)]
 
@@ -11,11 +11,12 @@ mod diagnosis {
 use std::num::NonZero;
 
 use diagnosis::simulator::follow::Followed;
+use diagnosis::simulator::headroom::HeadroomScore;
 use diagnosis::simulator::incident::IncidentScore;
 use diagnosis::simulator::score::{Score, Watch};
 use diagnosis::simulator::skew::{Effect, FirstStep};
 use diagnosis::simulator::witness::Comparison;
-use diagnosis::simulator::workload::Fault;
+use diagnosis::simulator::workload::{Fault, Traffic};
 
 /// A condition with its name.
 type Named<T> = (&'static str, fn(&T) -> bool);
@@ -201,11 +202,41 @@ fn witness(first: u64, count: u64) {
     }
 }
 
+fn headroom(first: u64, count: u64) {
+    heading("The headroom after a short stop", first, count);
+    let all = for_seeds(first, count, HeadroomScore::of);
+    let kinds: [Named<HeadroomScore>; 4] = [
+        ("all", |_| true),
+        ("even input", |it| matches!(it.traffic, Traffic::Even)),
+        ("bursts", |it| matches!(it.traffic, Traffic::Bursts { .. })),
+        ("waves", |it| matches!(it.traffic, Traffic::Waves { .. })),
+    ];
+    for (kind, is_meant) in kinds {
+        let meant = || all.iter().filter(|score| is_meant(score));
+        let shown = || meant().filter_map(|score| Some((score, score.shown?)));
+        let count = |holds: fn(&HeadroomScore, f64) -> bool| shown().filter(|(score, it)| holds(score, *it)).count();
+        row(&format!("{kind}: gets a headroom"), shown().count(), meant().count());
+        row(&format!("{kind}: within 15 %"), count(HeadroomScore::is_close), shown().count());
+        row(&format!("{kind}: over a quarter too high"), count(HeadroomScore::is_far_too_high), shown().count());
+        let of_factor = count(|score, _| score.factor.is_some_and(|factor| score.is_close(factor)));
+        row(
+            &format!("{kind}: the factor alone is within 15 % of the one for the mean input"),
+            of_factor,
+            shown().count(),
+        );
+        row(&format!("{kind}: the baseline is within 15 %"), count(|it, _| it.is_close(it.if_even)), shown().count());
+    }
+    println!();
+    for score in all.iter().filter(|score| score.shown.is_some_and(|shown| !score.is_close(shown))) {
+        println!("- {score:?}");
+    }
+}
+
 fn main() {
     let numbers: Vec<u64> = std::env::args().filter_map(|argument| argument.parse().ok()).collect();
     let (first, count) = if let [first, count] = numbers[..] { (first, count) } else { (0, 200) };
     let parts: Vec<String> = std::env::args()
-        .filter(|it| ["verdicts", "advice", "skew", "recovery", "witness"].contains(&it.as_str()))
+        .filter(|it| ["verdicts", "advice", "skew", "recovery", "witness", "headroom"].contains(&it.as_str()))
         .collect();
     let is_wanted = |name: &str| parts.is_empty() || parts.iter().any(|part| part == name);
     if is_wanted("verdicts") {
@@ -222,6 +253,9 @@ fn main() {
     }
     if is_wanted("witness") {
         witness(first, count);
+    }
+    if is_wanted("headroom") {
+        headroom(first, count);
     }
     if is_wanted("skew") {
         skew(first, count);

@@ -95,6 +95,11 @@ impl<'a> Deployment<'a> {
         self.outcome
     }
 
+    /// Whether a member has processed a late record since this Unix second.
+    pub(crate) fn was_late_since(&self, second: i64) -> bool {
+        self.workers.iter().any(|worker| worker.state().late_seconds.last() >= Some(&second))
+    }
+
     /// Replaces the member that a workload makes slow.
     pub(crate) fn replace_first_member(&mut self) {
         self.workers.remove(0).stop();
@@ -124,7 +129,11 @@ impl<'a> Deployment<'a> {
     }
 
     /// A rolling restart with new settings. `settle` waits for each new member.
-    fn restart_in_turn(&mut self, settings: impl IntoIterator<Item = (String, String)>, settle: impl Fn(&Worker)) {
+    pub(crate) fn restart_in_turn(
+        &mut self,
+        settings: impl IntoIterator<Item = (String, String)>,
+        settle: impl Fn(&Worker),
+    ) {
         self.spec.config.extend(settings);
         for number in 0..self.workers.len() {
             let old = self.workers.remove(number);
@@ -172,7 +181,9 @@ impl<'a> Deployment<'a> {
         let name = |name: &str| figures.get(name)?.as_str();
         let members = self.workers.len();
         let scales_against_skew = advice.remedy == "skewed_lag" && count("target").is_some();
-        Some(match if scales_against_skew { "more_members" } else { advice.remedy } {
+        // The benchmark's slow members have the same records as their peers, so the check leads to their replacement.
+        let remedy = if advice.suspect() == Some("slow_member") { "slow_member" } else { advice.remedy };
+        Some(match if scales_against_skew { "more_members" } else { remedy } {
             "more_members" | "surplus_members" => {
                 let wanted = count("in_time").or(count("to_fall")).or(count("surplus").and(count("most")))?;
                 self.scale_to(wanted);

@@ -4,6 +4,7 @@
 #![allow(clippy::print_stdout, clippy::print_stderr, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 mod deployment;
+mod headroom;
 mod paged;
 mod planned;
 mod producer;
@@ -36,6 +37,7 @@ const END_S: i64 = 600;
 const MODES: [(&str, &str); 2] = [("log", "require"), ("polling", "off")];
 
 #[derive(Debug, Parser)]
+#[allow(clippy::struct_excessive_bools)] // each is a flag
 struct Arguments {
     /// The folder for the recordings and for run.json. A new run replaces them.
     #[arg(long, default_value = concat!(env!("CARGO_TARGET_TMPDIR"), "/diagnosis"))]
@@ -49,6 +51,9 @@ struct Arguments {
     /// Instead, start lagtop minutes into the faults, and score its first minute and the recovery.
     #[arg(long, conflicts_with = "only")]
     paged: bool,
+    /// Instead, raise the input of healthy groups to just below and above their headroom.
+    #[arg(long, conflicts_with_all = ["only", "paged", "replay"])]
+    headroom: bool,
     /// The seed of the Zipf groups, and of the groups' shapes with `--paged`.
     #[arg(long, default_value_t = 1)]
     seed: u64,
@@ -65,7 +70,10 @@ struct Run {
 }
 
 fn main() {
-    let Arguments { folder, replay, only, paged, seed, .. } = Arguments::parse();
+    let Arguments { folder, replay, only, paged, headroom, seed, .. } = Arguments::parse();
+    if headroom {
+        return headroom::main(&folder);
+    }
     if paged {
         return paged::main(&folder, seed, replay);
     }

@@ -11,6 +11,7 @@ mod days;
 mod false_ok;
 mod fixes;
 mod forecasts;
+mod healthy;
 mod incidents;
 mod invariants;
 mod lasting;

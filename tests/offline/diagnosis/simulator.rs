@@ -9,6 +9,7 @@
 //! | `score` | verdicts held against the truth |
 //! | `follow` | advice held against the truth, by following it |
 //! | `incident` | whole incidents, from the page through a fix to the recovery |
+//! | `headroom` | the headroom after a short stop, held against the truth |
 //! | `relapse` | disturbances that recur, and fixes that are of no use |
 //! | `witness` | a lagtop with handicaps, held against one that sees everything |
 //! | `skewed_group` | groups with uneven lag, their clients and their assignors |
@@ -16,6 +17,7 @@
 
 mod consumer;
 pub(crate) mod follow;
+pub(crate) mod headroom;
 pub(crate) mod incident;
 pub(crate) mod observer;
 mod pinned;

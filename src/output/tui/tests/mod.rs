@@ -14,6 +14,7 @@ mod dormant;
 mod filter;
 pub(crate) mod fixtures;
 mod glance;
+mod healthy;
 mod keys;
 mod metadata;
 mod mission;
