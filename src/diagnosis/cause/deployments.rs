@@ -49,11 +49,17 @@ impl Deployment {
         self.began <= other.ended && other.began <= self.ended
     }
 
-    fn of_change(change: Change, newest_first: &[Arc<Rebalance>]) -> Self {
+    /// `None` if an eviction began the change. A deployment may have ended it, but the figures would be the fault's.
+    fn of_change(change: Change, newest_first: &[Arc<Rebalance>]) -> Option<Self> {
         let Change { began, ended, members: (_, members), assignor, .. } = change;
         let own: Vec<&Rebalance> =
             newest_first.iter().rev().map(Arc::as_ref).filter(|it| (began..=ended).contains(&it.began)).collect();
-        Self {
+        let evicts =
+            |first: &&Rebalance| first.gone.list.iter().any(|gone| gone.why.verdict == DepartureCause::SlowPoll);
+        if own.first().is_some_and(evicts) {
+            return None;
+        }
+        Some(Self {
             began,
             ended,
             members,
@@ -61,7 +67,7 @@ impl Deployment {
             rebalances: own.len(),
             standstill: Some(Standstill::of(&own)),
             ..Self::default()
-        }
+        })
     }
 }
 
@@ -142,7 +148,7 @@ impl DeploymentLog {
     fn search(&mut self, history: &GroupHistory<'_>, now: Wall) {
         let mut list = self.list.as_deref().map_or_default(|list| list[..self.closed].to_vec());
         let changes = history.unmeasured_changes_since(Wall::default()).into_iter().filter(Change::is_deployment);
-        let found = changes.map(|change| Deployment::of_change(change, &history.rebalances.list));
+        let found = changes.filter_map(|change| Deployment::of_change(change, &history.rebalances.list));
         for mut new in found.chain(restarts_of_static_members(history)) {
             if list.iter().all(|known| !known.overlaps(&new)) {
                 // The speed of today says nothing about a rollout that only the coordinator log shows.

@@ -147,7 +147,7 @@ impl LazyPlan {
 
     /// Creates a plan that will be made from `held` figures, which are older than the group's own rates but steadier.
     pub(super) fn from_held(question: Question, held: Option<Arc<HeldPlan>>, drain_within: Duration) -> Self {
-        Self { question, held, drain_within, ..Self::default() }
+        Self { question, drain_within, held, ..Self::default() }
     }
 
     /// A blank plan for `scaled`, the group at another input, with the options that it would have.

@@ -189,6 +189,19 @@ fn a_deployment_keeps_its_row_and_a_canary_gets_none() {
 }
 
 #[test]
+fn static_members_are_deployed_without_a_rebalance() {
+    at("static-new-partitions-off/fare-meter", "11:43:00", |group| {
+        let [rollout] = group.deployments() else { panic!("{:?}", group.deployments()) };
+        (rollout.members, rollout.rebalances, rollout.standstill) == (2, 0, None)
+    });
+}
+
+#[test]
+fn evictions_are_not_counted_as_a_deployment() {
+    throughout("poll-loop/claim-scoring", "19:31:00", END, |group| group.deployments().is_empty());
+}
+
+#[test]
 fn a_migration_counts_the_members_on_kip_848_until_all_are() {
     let migrated = |at| {
         let line = ["snapshot", "--demo", "--scenario", at, "-g", "inventory-sync", "--format", "json"];
