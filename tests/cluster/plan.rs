@@ -232,7 +232,7 @@ fn a_group_that_switches_to_the_java_assignor_gets_the_predicted_partitions() {
     let predicted = partition_sets(&before, rows(&before["moves"]));
     assert_ne!(predicted, partition_sets(&before, &[]));
     let balanced = plan(id, &[]);
-    assert!(rows(&balanced["options"]).iter().any(|option| option["assignor"] == "lag-balanced"), "{balanced:#}");
+    assert!(balanced["plan"]["assignor"] == "lag-balanced" && !rows(&balanced["moves"]).is_empty(), "{balanced:#}");
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, balanced.to_string()).unwrap();
     let settings = run(lagtop(&["plan", "--format", "properties", "--input"]).arg(file.path())).out;

@@ -375,7 +375,7 @@ fn the_plan_is_the_assignors_and_respects_subscriptions() {
     let kafka = shared();
     for topic in ["s.p-a", "s.p-b"] {
         kafka.create_topic(topic, 4);
-        (0..4).for_each(|p| _ = kafka.produce(topic, p, [100, 3, 70, 50][p as usize]));
+        (0..4).for_each(|p| kafka.produce_backlog(topic, p, [100, 3, 70, 50][p as usize]));
     }
     let both = GroupSpec::classic("s.plan", "range").topics(&["s.p-a", "s.p-b"]);
     let one = GroupSpec::classic("s.plan", "range").topics(&["s.p-a"]);

@@ -127,6 +127,13 @@ impl Tool {
         last.as_i64().expect("an offset")
     }
 
+    /// Produces `count` records that are two minutes old. Fresh ones would only be in flight, and a plan would then balance
+    /// the input instead of the lag.
+    pub(crate) fn produce_backlog(&self, topic: &str, partition: i32, count: usize) {
+        let now = std::time::UNIX_EPOCH.elapsed().expect("a time").as_millis();
+        self.produce_at(topic, partition, &vec![i64::try_from(now).expect("a time") - 120_000; count]);
+    }
+
     /// Produces a record with each of these timestamps (milliseconds since the Unix epoch). Returns their offsets and
     /// timestamps from the log.
     pub(crate) fn produce_at(&self, topic: &str, partition: i32, timestamps: &[i64]) -> Vec<(i64, i64)> {
