@@ -29,7 +29,14 @@ struct End {
     holds: fn(&Value) -> bool,
 }
 
-const ENDS: [End; 11] = [
+const ENDS: [End; 12] = [
+    End {
+        scene: "headroom",
+        group: "billing",
+        screen: "group:billing",
+        shows: &["can take 2.5 times this input", "2 moves; can take 3.8 times"],
+        holds: |group| group["verdict"] == "OK" && group["headroom"]["factor"].as_f64() > Some(2.4),
+    },
     End {
         scene: "broker",
         group: "billing",
@@ -256,7 +263,7 @@ fn each_caption_of_the_tour_fits_its_screen_in_every_second() {
     }
     assert!(contradicted.is_empty(), "{contradicted:?}");
     assert!(missing.iter().all(Vec::is_empty), "{missing:?}");
-    assert_eq!(HIGHLIGHTS.len(), Scenario::all().count() - 1, "each scene but that of the broker, and the end");
+    assert_eq!(HIGHLIGHTS.len(), Scenario::all().count() - 2, "each scene but broker and headroom, and the end");
 }
 
 #[test]
