@@ -108,6 +108,7 @@ fn one_key_runs_an_action_on_the_late_member() {
 
     terminal.press(F2);
     terminal.wait("the second run", |text| text.matches("ready").count() == 2);
+    terminal.is_lent();
     terminal.press("\x1a\x03");
     terminal.shows("F2 logs");
     assert_eq!(first_child(terminal.pid()), collector, "Ctrl-C has ended only the command");

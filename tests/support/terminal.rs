@@ -192,6 +192,16 @@ impl Terminal {
         });
     }
 
+    /// Waits until the program has lent the terminal to a command, which may print before that. Only then does Ctrl-C reach it.
+    #[track_caller]
+    pub(crate) fn is_lent(&self) {
+        let (master, _) = self.ends.as_ref().expect("a terminal");
+        wait_until("the terminal to be lent", DEADLINE, || match master.process_group_leader() {
+            Some(leader) if leader.cast_unsigned() != self.pid() => Ok(()),
+            leader => Err(format!("the foreground is {leader:?}")),
+        });
+    }
+
     fn local_modes(&self) -> LocalModes {
         let name = self.ends.as_ref().and_then(|(master, _)| master.tty_name()).expect("a terminal");
         tcgetattr(File::open(name).expect("a terminal")).expect("modes").local_modes
