@@ -78,8 +78,8 @@ pub(super) fn read(
         (spring::Application { entries, ..Default::default() }, dialect)
     };
     let is_empty = entries.is_empty();
-    // Going on would mean plaintext, whatever the file says.
-    if is_empty && overrides.protocol.is_none() && !overrides.by_token {
+    // Going on would mean plaintext, whatever the file says. A Spring application that needs only `-b` was checked for that.
+    if is_empty && !is_spring && overrides.protocol.is_none() && !overrides.by_token {
         let remedy = "to connect without TLS or a login, write security.protocol=PLAINTEXT into it";
         return Err(UsageError::Other(format!("{name} is empty: {remedy}")));
     }

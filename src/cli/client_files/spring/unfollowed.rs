@@ -5,10 +5,12 @@ use super::binding::{Bound, SERVERS};
 use super::documents::{Document, Setting};
 use super::environment::Environment;
 use super::error::SpringError;
+use crate::cli::client_files::Overrides;
 use crate::cli::property::is_secret;
 
 const PROTOCOL: &str = "security.protocol";
 const LOGIN: &str = "sasl.jaas.config";
+const STREAM: &str = "spring.cloud.stream.";
 const BINDER: &str = "the binder of spring.cloud.stream";
 
 /// Settings that bring in others.
@@ -33,7 +35,7 @@ pub(super) fn check(environment: &Environment<'_>, bound: &Bound) -> Result<(), 
 }
 
 /// The settings that might change the connection.
-pub(super) fn doubts(environment: &Environment<'_>, bound: &Bound) -> Vec<SpringError> {
+pub(super) fn doubts(environment: &Environment<'_>, bound: &Bound, overrides: Overrides<'_>) -> Vec<SpringError> {
     let of_jvm = ["JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"].into_iter().find_map(|name| {
         let connects = |options: &Setting| {
             ["kafka", "profiles", "config", "cloud"].iter().any(|it| options.value.contains(&format!("-Dspring.{it}")))
@@ -41,7 +43,7 @@ pub(super) fn doubts(environment: &Environment<'_>, bound: &Bound) -> Vec<Spring
         Some(environment.variable(name).filter(connects)?.not_followed("-Dspring.*"))
     });
     let by_name = OTHER_SOURCES.into_iter().filter_map(|name| if_enabled(name, environment));
-    by_name.chain(other_binder(environment, bound)).chain(of_jvm).collect()
+    by_name.chain(other_binder(environment, bound, overrides)).chain(of_jvm).collect()
 }
 
 /// Spring Cloud reads `bootstrap.yml` first, and may then fetch the connection from a server.
@@ -77,18 +79,22 @@ fn if_enabled(name: &'static str, environment: &Environment<'_>) -> Option<Sprin
     (!environment.resolve(&setting).is_ok_and(|it| is_off(&it))).then(|| setting.not_followed(name))
 }
 
-/// The first setting of a Kafka binder that does more than repeat `spring.kafka`.
-fn other_binder(environment: &Environment<'_>, bound: &Bound) -> Option<SpringError> {
-    const PREFIX: &str = "spring.cloud.stream.";
-    let in_files = environment.below(PREFIX).map(|(name, _)| name);
+/// Whether the application talks to Kafka through a binder.
+pub(super) fn has_binder(environment: &Environment<'_>) -> bool {
+    environment.below(STREAM).any(|(name, _)| name.contains("kafka."))
+}
+
+/// The first setting of a Kafka binder that does more than repeat `spring.kafka`, and that `-b` does not replace.
+fn other_binder(environment: &Environment<'_>, bound: &Bound, overrides: Overrides<'_>) -> Option<SpringError> {
+    let in_files = environment.below(STREAM).map(|(name, _)| name);
     let names = in_files.chain(["kafka.binder.brokers", "kafka.streams.binder.brokers"]);
     names.filter(|name| name.contains("kafka.")).find_map(|name| {
         let key = if name.ends_with("brokers") || name.contains("bootstrap") {
-            SERVERS
+            (!overrides.servers).then_some(SERVERS)?
         } else {
             &name[["security.", "sasl.", "ssl.", "jaas."].iter().find_map(|start| name.find(start))?..]
         };
-        let setting = environment.raw(&format!("{PREFIX}{name}"))?;
+        let setting = environment.raw(&format!("{STREAM}{name}"))?;
         (!repeats(&setting, key, environment, bound)).then(|| setting.not_followed(BINDER))
     })
 }
