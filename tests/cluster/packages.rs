@@ -38,6 +38,13 @@ fn the_static_binary_runs_the_demo_and_reads_a_tls_broker_by_name() {
             ran.json()
         };
         assert!(group(&snapshot(&["--demo"]), "billing")["lag"].is_u64());
+        // The empty root has no legacy module, so the ciphers of Java 8 must be built in.
+        fs::write(root.path().join("java8.p12"), include_bytes!("../vectors/java8.p12")).unwrap();
+        let client = "security.protocol=SSL\nssl.truststore.location=/java8.p12\nssl.truststore.password=changeit";
+        fs::write(root.path().join("client"), client).unwrap();
+        let shown =
+            run(Command::new("chroot").arg(root.path()).args(["/usr/bin/lagtop", "config", "show", "-c/client"]));
+        assert_eq!(shown.code, Some(0), "{shown:?}");
         let by_name = secured().bootstrap_of("SSL").replace("127.0.0.1", "localhost");
         let report = snapshot(&[
             "-b",

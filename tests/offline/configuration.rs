@@ -176,16 +176,39 @@ fn anonymize_true_means_a_random_key() {
 #[test]
 fn an_old_key_store_opens_or_its_cipher_is_blamed_and_not_its_password() {
     let folder = tempfile::tempdir().unwrap();
-    let show = |password: &str| {
+    let show = |password: &str, has_modules: bool| {
         let store = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/vectors/java8.p12");
         let text =
             format!("security.protocol=SSL\nssl.truststore.location={store}\nssl.truststore.password={password}");
         std::fs::write(folder.path().join("c"), text).unwrap();
-        run(command(&["config", "show", "-c", "c"]).env("OPENSSL_MODULES", folder.path()).current_dir(&folder))
+        let modules = (!has_modules).then_some(("OPENSSL_MODULES", folder.path()));
+        run(command(&["config", "show", "-c", "c"]).envs(modules).current_dir(&folder))
     };
-    let ran = show("changeit");
-    assert!(ran.code == Some(0) || ran.err.contains("legacy module is missing"), "{ran:?}");
-    assert!(show("wrong").err.contains("the password is wrong"));
+    let ran = show("changeit", true);
+    assert_eq!(ran.code, Some(0), "{ran:?}");
+    let ran = show("changeit", false);
+    if cfg!(any(feature = "vendored-openssl", target_os = "macos")) {
+        assert_eq!(ran.code, Some(0), "{ran:?}");
+    } else {
+        assert!(ran.err.contains("legacy module is missing") && ran.err.contains("keytool"), "{ran:?}");
+    }
+    assert!(show("wrong", false).err.contains("the password is wrong"));
+}
+
+#[test]
+fn the_brokers_on_the_command_line_complete_a_spring_binder_without_a_login() {
+    let folder = tempfile::tempdir().unwrap();
+    let show = |setting: &str| {
+        let text = format!("spring.cloud.stream.kafka.binder:\n  brokers: theirs:9092\n  {setting}\n");
+        std::fs::write(folder.path().join("binder.yml"), text).unwrap();
+        run(command(&["config", "show", "-c", "binder.yml", "-b", "ours:9092"]).current_dir(&folder))
+    };
+    let ran = show("autoCreateTopics: true");
+    assert!(ran.code == Some(0) && ran.out.contains("ours:9092") && ran.err.is_empty(), "{ran:?}");
+    for login in ["jaas.options.username: ann", "configuration.ssl.truststore.location: ca.jks"] {
+        let ran = show(login);
+        assert!(ran.code == Some(2) && ran.err.contains("does not follow the binder"), "{ran:?}");
+    }
 }
 
 #[test]

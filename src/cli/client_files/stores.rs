@@ -36,7 +36,8 @@ pub(super) enum StoreError {
     #[error("cannot be opened: the password is wrong, or the file is damaged")]
     WrongPassword,
     #[error(
-        "has a cipher of Java 8, and OpenSSL's legacy module is missing here. Convert it with a newer Java: \
+        "has a cipher of Java 8, and OpenSSL's legacy module is missing here. Install that (Debian: \
+         openssl-provider-legacy), or convert the file with a newer Java: \
          keytool -importkeystore -srckeystore OLD -destkeystore NEW.p12"
     )]
     LegacyCipher,
