@@ -206,8 +206,7 @@ impl Pipeline<'_> {
         let layout = facts.layout(context.cluster_state);
         let packing = self.metadata_if_packed(&group).cloned();
         let metadata = (self.group_metadata)(&group.id);
-        let mut view =
-            GroupView { metadata, ..display::view_of(group, evidence.likely_time_lag, facts, memory, context) };
+        let mut view = GroupView { metadata, ..display::view_of(group, facts, memory, context) };
         if let Some(pace) = adapters::rates_and_lag_if_stable(&view, context.now) {
             self.history.pace(&view.id, pace);
         }
@@ -252,7 +251,7 @@ pub(super) fn diagnose_past_moment(
         assessment::assess(&observed, &evidence, &forecast, &findings, &mut memory.for_assessment(), &conditions);
     let mut group = ExplainedGroup::default();
     group.assessed = AssessedGroup::new(observed, forecast, findings, assessment);
-    display::view_of(group, evidence.likely_time_lag, facts, memory, context)
+    display::view_of(group, facts, memory, context)
 }
 
 fn forecast_input<'a>(

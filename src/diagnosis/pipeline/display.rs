@@ -1,7 +1,5 @@
 //! Adds to the results of the stages what is only shown.
 
-use std::time::Duration;
-
 use super::context::GroupBuildContext;
 use super::facts::GroupFacts;
 use super::memory::GroupMemory;
@@ -10,10 +8,8 @@ use crate::diagnosis::evidence::history::LagChart;
 use crate::diagnosis::view::GroupView;
 use crate::model::Evidence;
 
-/// `likely_time_lag` is that of the group's evidence.
 pub(super) fn view_of(
     group: ExplainedGroup,
-    likely_time_lag: Option<Duration>,
     facts: &GroupFacts,
     memory: &GroupMemory,
     context: &GroupBuildContext<'_>,
@@ -22,7 +18,6 @@ pub(super) fn view_of(
     // Nothing shows the curves of the past.
     let LagChart { total_lags, missing_data_bitmask, span } =
         if context.backfill_step_commits.is_some() { LagChart::default() } else { memory.backlog_history.chart() };
-    let least_time_lag = group.time_lag.at_least().unwrap_or_default();
     GroupView {
         evidence: description.evidence,
         stored_hash: description.stored_hash,
@@ -36,7 +31,6 @@ pub(super) fn view_of(
         trend_span: span,
         skipped: memory.evidence_tracker.ledger.running_total().lost(),
         ownership: context.rules.settings_for_group(&group.id).ownership.clone(),
-        likely_excess_over_time_lag: likely_time_lag.unwrap_or_default().saturating_sub(least_time_lag),
         explained: group,
         ..GroupView::default()
     }

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use super::{GroupMetadata, PackedRows};
 use crate::diagnosis::cause::ExplainedGroup;
-use crate::diagnosis::evidence::TimeLag;
 use crate::diagnosis::evidence::limits::rule_book::Ownership;
 use crate::model::{At, Evidence, LogGap, Name, Probes};
 
@@ -41,8 +40,6 @@ pub struct GroupView {
     pub skipped: u64,
     /// Who to tell, according to the configuration.
     pub(crate) ownership: Option<Arc<Ownership>>,
-    /// By how much the oldest record is probably older than the lower bound of its age. Both grow alike between polls.
-    pub(crate) likely_excess_over_time_lag: Duration,
     /// The group's partitions in a memory-saving form. While this is set, the group has no members, partitions or plan.
     pub packed: Option<Box<PackedRows>>,
     /// A copy of this view with the recommended plan, if that differs from the plan that this one shows.
@@ -97,13 +94,6 @@ impl GroupView {
     /// When lagtop last read the group's members, committed offsets or log end offsets.
     pub fn observed_at(&self) -> Option<At> {
         self.end_offsets_read_at().max(self.described_at).max(self.commits_at)
-    }
-
-    /// The likely age of the oldest unread record, if the time lag is a lower bound that is more than a tenth below it.
-    pub(crate) fn likely_time_lag(&self) -> Option<Duration> {
-        let TimeLag::MoreThan(bound) = self.time_lag else { return None };
-        let excess = self.likely_excess_over_time_lag;
-        (excess > bound / 10).then_some(bound + excess)
     }
 
     pub(crate) fn ownership(&self) -> Option<&Ownership> {

@@ -238,10 +238,7 @@ fn behind(GroupRow { group, in_topic, .. }: GroupRow<'_>, cx: &CellContext<'_>) 
         return cx.behind(time_lag, totals.behind().is_some());
     }
     let Some(probes) = group.probes.as_ref().filter(|_| cx.is_print) else {
-        return match group.likely_time_lag() {
-            Some(likely) => format!("{}{}", cx.look.glyphs().about, duration(likely)).into(),
-            None => cx.behind(group.time_lag, group.totals.behind().is_some()),
-        };
+        return cx.behind(group.time_lag, group.totals.behind().is_some());
     };
     let mut all = probes.topics.values().flat_map(|topic| topic.values());
     or_dash(probes.oldest().map(|oldest| match duration(oldest.age) {

@@ -463,19 +463,25 @@ fn main_reason(group: &GroupView, lead: &Finding, look: &Look) -> String {
 
 /// A reason with the age of the whole group, which its row shows.
 fn with_age(mut reason: Reason, age: TimeLag) -> Reason {
-    use Distance::{Behind, CatchingUp, NoTrend, UsualPeak, Within};
-    if let Reason::Distance(
-        Behind { time, .. }
-        | CatchingUp { time, .. }
-        | NoTrend { time, .. }
-        | UsualPeak { time, .. }
-        | Within { time, .. },
-    )
-    | Reason::Unresolved(Unresolved { time, .. }) = &mut reason
-    {
+    if let Some(time) = age_in(&mut reason) {
         *time = age;
     }
     reason
+}
+
+fn age_in(reason: &mut Reason) -> Option<&mut TimeLag> {
+    use Distance::{Behind, CatchingUp, NoTrend, UsualPeak, Within};
+    match reason {
+        Reason::Distance(
+            Behind { time, .. }
+            | CatchingUp { time, .. }
+            | NoTrend { time, .. }
+            | UsualPeak { time, .. }
+            | Within { time, .. },
+        )
+        | Reason::Unresolved(Unresolved { time, .. }) => Some(time),
+        _ => None,
+    }
 }
 
 /// The other findings that matter.
@@ -492,9 +498,10 @@ fn others(group: &GroupView, lead: Option<&Finding>, past: bool, look: &Look) ->
         }
         // The summary already says how much data the verdict is based on.
         Reason::Distance(Distance::WatchedShortly { .. }) => group.judgement.completeness < 1.0,
-        // The title says how far behind the group is.
+        // The title or the column BEHIND says how far behind the group is.
         Reason::Distance(_) | Reason::Unresolved(_) => {
             lead.is_some_and(|lead| matches!(lead.reason, Reason::Distance(_) | Reason::Unresolved(_)))
+                || age_in(&mut { *reason }).is_some_and(|age| age.at_least() == group.time_lag.at_least())
         }
         _ => false,
     };

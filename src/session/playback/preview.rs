@@ -20,7 +20,7 @@ pub(super) fn without_history(view: View) -> View {
         let assessed = std::mem::take(&mut group.explained).planned.assessed;
         (group.observed, group.idle, group.metrics) = (assessed.observed, assessed.idle, assessed.metrics);
         (group.trend, group.trend_span, group.time_lag, group.rates) = Default::default();
-        (group.start_position, group.likely_excess_over_time_lag) = Default::default();
+        group.start_position = Default::default();
         group.members = assessed.members.into_iter().map(member).collect();
         for row in &mut group.partitions {
             (row.rates, row.time_lag, row.signs, row.lag_trend) = Default::default();

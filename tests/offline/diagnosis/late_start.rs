@@ -69,9 +69,10 @@ fn a_rise_between_distant_samples_has_no_exact_time() {
 }
 
 #[test]
-fn a_loose_bound_is_shown_as_an_estimate() {
+fn a_loose_bound_is_one_age_with_the_unread_input_beside_it() {
     let table = printed("old-backlog", "snapshot", &[]);
-    assert!(table.contains("~3") || table.contains("≈3"), "{table}");
+    assert!(table.contains("more than 18m36s behind, with 31m06s of input unread"), "{table}");
+    assert_eq!(table.matches("18m36s").count(), 2, "{table}");
 }
 
 #[test]

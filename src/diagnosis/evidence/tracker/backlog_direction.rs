@@ -1,7 +1,5 @@
 //! Whether the backlog of one consumer grows or drains, and whether it will be within the limit in time.
 
-use std::time::Duration;
-
 use super::consumer::ConsumerState;
 use super::partition_evidence::estimated_time_lag;
 use super::recovery_share::{follow_recovering_owner, mark_draining_partitions, mark_partitions_left_behind};
@@ -11,7 +9,7 @@ use super::track::growth::{BacklogExtremes, BacklogSample};
 use super::{AgeTrend, CatchUpForecast, PartitionEvidence, PollContext, Workload};
 use crate::diagnosis::evidence::recovery::MemberPhase;
 use crate::diagnosis::evidence::{Direction, TimeLag};
-use crate::diagnosis::tuning::{AGE_MARGIN, MAX_ASSUMED_COMMIT_INTERVAL, SAFE_THROUGHPUT_SHARE, SHORTEST};
+use crate::diagnosis::tuning::{MAX_ASSUMED_COMMIT_INTERVAL, SAFE_THROUGHPUT_SHARE, SHORTEST};
 use crate::model::At;
 
 /// Decides whether a consumer's backlog grows or drains, and writes the result into the evidence of its partitions.
@@ -239,16 +237,6 @@ impl PartitionReading<'_> {
         let now = context.poll.now;
         let later = self.log.end_at(now).zip(self.log.end_at(at)).map_or(0, |(now, then)| now.saturating_sub(then));
         self.records_to_read(context).saturating_sub(later.try_into().unwrap_or(0))
-    }
-
-    /// The age of the oldest unread record if records arrived evenly between the two samples around it. `None` unless
-    /// those are so far apart that the time lag is only a lower bound.
-    pub(super) fn interpolated_time_lag(&self, now: At) -> Option<Duration> {
-        let TimeLag::MoreThan(bound) = self.time_lag else { return None };
-        self.lag.records()?;
-        let age = now.since(self.commit_write_time?.estimate);
-        // A few seconds more or less matter to nobody.
-        (age > bound + AGE_MARGIN).then_some(age)
     }
 
     /// Whether the partition's last commit caught up, leaving only recently written records.

@@ -144,8 +144,6 @@ pub(crate) struct GroupEvidence {
     pub stopped_by: Option<At>,
     /// A lower bound on the time since the group last committed.
     pub last_commit_age: Duration,
-    /// The greatest likely age among the records whose age is known only as a lower bound.
-    pub likely_time_lag: Option<Duration>,
     /// How long a worker of this group may be busy with one record; zero if the group has finished no long job.
     pub job_time: Duration,
     /// When the last rebalance ended.
@@ -326,7 +324,6 @@ impl Tracker {
             .zip(context.newest_commit_timestamp)
             .map(|(zero, newest)| zero.at(poll.now).since(newest));
         let last_commit_age = unmoved.max(recorded).unwrap_or_default();
-        let likely_time_lag = readings.iter().filter_map(|reading| reading.interpolated_time_lag(poll.now)).max();
         if has_backlog {
             spread_steady_time_lag_across_topic(&mut evidence, partitions, time_lag);
         }
@@ -342,7 +339,6 @@ impl Tracker {
             backlog,
             stopped_by,
             last_commit_age,
-            likely_time_lag,
             job_time: context.job_time,
             rebalanced_at: context.rebalanced_at,
         };
