@@ -124,6 +124,13 @@ fn plan_of_paste(name: &str) -> String {
 }
 
 #[test]
+fn a_single_member_is_offered_more_members_and_no_assignor() {
+    let plan = plan_of_paste("one-member.txt");
+    assert!(plan.contains("--members +N") && !plan.contains("roundrobin assignor"), "{plan}");
+    assert!(!plan_of_paste("plain.txt").contains("single member"));
+}
+
+#[test]
 fn a_markdown_table_needs_no_outer_bars() {
     let plan = plan_of_paste("markdown.txt");
     assert!(plan.contains("sorter-2-bbbb -> sorter-1-aaaa") && plan.contains("1600"), "{plan}");

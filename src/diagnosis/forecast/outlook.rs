@@ -61,6 +61,15 @@ impl Pace {
     pub(crate) fn total_write_rate(&self, assigned: &[TopicPartition]) -> Option<f64> {
         assigned.iter().map(|tp| self.written(*tp)).sum()
     }
+
+    /// The known input of each partition, in records per second.
+    pub(crate) fn inputs(&self) -> impl Iterator<Item = f64> {
+        self.written.iter().flatten().flatten().copied()
+    }
+
+    pub(crate) fn total_input(&self) -> f64 {
+        self.inputs().sum()
+    }
 }
 
 impl Outlook {

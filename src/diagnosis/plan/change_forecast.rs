@@ -68,14 +68,7 @@ impl HeldPlan {
             assignor,
             recovering_partitions: cured,
             drain_time: time,
-            total_input: basis.total_input(),
+            total_input: basis.pace.total_input(),
         })
-    }
-}
-
-impl Basis {
-    /// The records per second that all partitions receive.
-    pub(crate) fn total_input(&self) -> f64 {
-        self.pace.written.iter().flatten().flatten().sum()
     }
 }

@@ -316,6 +316,11 @@ impl PlannedGroup {
         self.lazy_plan.question.traffic
     }
 
+    /// The headroom under the current assignment, at the input that the user asked about.
+    pub(crate) fn headroom_at_traffic(&self) -> Option<Headroom> {
+        self.basis.as_ref()?.pace.headroom(self.current_member_loads())
+    }
+
     /// How much input a group that keeps up could take under the plan.
     pub(crate) fn planned_headroom(&self) -> Option<Headroom> {
         self.headroom().and(self.basis.as_ref())?.pace.headroom(self.planned_loads()?)

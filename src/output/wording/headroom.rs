@@ -67,8 +67,8 @@ pub(crate) fn sentence(group: &GroupView, now: Option<Wall>, look: &Look) -> Opt
 
 /// What the group would need at the input that the user asked about.
 pub(crate) fn step_for_traffic(group: &GroupView) -> Option<String> {
-    let headroom = group.basis.as_ref()?.pace.headroom(group.current_member_loads());
-    let outcome = at_traffic(group.traffic()?, headroom?);
+    let headroom = group.headroom_at_traffic()?;
+    let outcome = at_traffic(group.traffic()?, headroom);
     let best = group.plan_options().marked().filter(|best| best.change != PlannedChange::Leave);
     Some(match best {
         Some(best) if best.recovery_forecast.partial_recovery.is_some() => {
@@ -78,7 +78,7 @@ pub(crate) fn step_for_traffic(group: &GroupView) -> Option<String> {
             format!("{outcome}. It would need {}; {NO_SHARED_LIMIT}.", best.label())
         }
         Some(best) => format!("{outcome}. It would need the {}.", best.label()),
-        None if headroom?.factor < 1.0 => format!("{outcome}. {NO_OPTION_HELPS}."),
+        None if headroom.factor < 1.0 => format!("{outcome}. {NO_OPTION_HELPS}."),
         None => format!("{outcome}."),
     })
 }

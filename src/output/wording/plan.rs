@@ -36,7 +36,7 @@ pub(crate) fn members(question: &Question) -> Option<String> {
 /// When the current assignment drains the lag or, if the group keeps up, how much input it can take.
 pub(crate) fn outcome_now(group: &GroupView) -> Option<String> {
     if group.traffic().is_some() {
-        let headroom = group.basis.as_ref()?.pace.headroom(group.current_member_loads())?;
+        let headroom = group.headroom_at_traffic()?;
         return Some(if headroom.factor < 1.0 { "falls behind" } else { "keeps up" }.to_owned());
     }
     match group.spare_capacity {

@@ -200,7 +200,7 @@ impl ChangeForecast {
             pair.sort();
             return Some(MissReason::KeptTogether(self.assignor, pair));
         }
-        let (input, now) = (after.total_input(), change.after?);
+        let (input, now) = (after.pace.total_input(), change.after?);
         Some(if input > RATE_RISE_FACTOR * self.total_input {
             MissReason::InputRose { before: self.total_input, now: input }
         } else if now > RATE_RISE_FACTOR * change.before? {

@@ -52,8 +52,7 @@ impl Pace {
     /// The headroom under the assignment that has these loads; `None` without loads or input.
     pub(crate) fn headroom(&self, loads: &MemberLoads) -> Option<Headroom> {
         let (_, busiest_member) = loads.most_loaded_member()?;
-        let inputs = || self.written.iter().flatten().flatten().copied();
-        let (input, busiest_partition) = (inputs().sum(), inputs().fold(0.0, f64::max));
+        let (input, busiest_partition) = (self.total_input(), self.inputs().fold(0.0, f64::max));
         let of_partition = self.partition_speed.map_or(0.0, |speed| busiest_partition / speed);
         let load = busiest_member.produce_rate_over_capacity.max(of_partition);
         let is_limited_by_partition = of_partition > busiest_member.produce_rate_over_capacity;

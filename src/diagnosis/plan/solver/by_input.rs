@@ -16,8 +16,7 @@ impl<'a> Solver<'a> {
     /// `None` if nothing arrives.
     pub(super) fn plan_by_input(&self, asked: &Cow<'a, GroupInput>, max_moves: Option<u32>) -> Option<Solution<'a>> {
         let pace = &self.basis.pace;
-        let inputs = || pace.written.iter().flatten().flatten().copied();
-        let total: f64 = inputs().sum();
+        let total = pace.total_input();
         if total <= 0.0 {
             return None;
         }
@@ -32,7 +31,7 @@ impl<'a> Solver<'a> {
             && self.basis.owns_only_subscribed_topics();
         let worthwhile_load = if may_stay { (1.0 - MIN_GAIN) * highest_load(&current) } else { f64::INFINITY };
         // Most groups of a cluster are balanced, and need no search.
-        if lowest_possible_load(inputs().collect(), &capacities) <= worthwhile_load {
+        if lowest_possible_load(pace.inputs().collect(), &capacities) <= worthwhile_load {
             let demand = |tp: TopicPartition| Demand {
                 input: 0.0,
                 backlog: SECONDS_OF_INPUT * pace.written(tp).unwrap_or(0.0).max(0.0),

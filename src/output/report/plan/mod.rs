@@ -200,8 +200,8 @@ impl<'a> PlanReport<'a> {
     /// The busiest member's share of the input now and under the plan; `None` unless the group has input and no backlog.
     fn highest_input_shares(&self) -> Option<[f64; 2]> {
         let Basis { input, pace, .. } = &*self.basis;
-        let total: f64 = pace.written.iter().flatten().flatten().sum();
-        if self.basis.has_backlog() || !self.basis.knows_all_write_rates() || total <= 0.0 {
+        let total = pace.total_input();
+        if self.basis.has_backlog() || self.has_unknown_lag() || !self.basis.knows_all_write_rates() || total <= 0.0 {
             return None;
         }
         let mut planned = vec![0.0; self.plan().members.len()];

@@ -26,6 +26,7 @@ use crate::output::wording::{headroom, partition_list};
 const LISTED: usize = 50;
 /// A longer list of a member's partitions becomes a count. The list of moves names them all.
 const LIST_WIDTH: usize = 20;
+const SINGLE_MEMBER: &str = "no assignor can help a single member; --members +N shows how N more would share its lag";
 
 pub(super) fn document(report: &PlanReport<'_>, charset: Charset) -> Document {
     let parts = match &report.by_start {
@@ -143,7 +144,7 @@ fn balance(report: &PlanReport<'_>) -> Option<String> {
     let Some((now, then)) = report.headroom() else {
         let [now, then] = report.highest_input_shares()?.map(|share| 100.0 * share);
         let planned = if is_balanced { "It is balanced".to_owned() } else { format!("With {name}: {then:.0}%") };
-        return Some(format!("It keeps up, and the busiest member gets {now:.0}% of the input. {planned}."));
+        return Some(format!("It has no backlog, and the busiest member gets {now:.0}% of the input. {planned}."));
     };
     Some(match (plan.question.traffic, then) {
         (Some(traffic), Some(then)) => {
@@ -355,8 +356,11 @@ fn options(report: &PlanReport<'_>) -> Vec<Part> {
         ]
     };
     let head = [Title::text("OPTION"), Title::text("FORECAST"), Title::figures("MOVES"), Title::text("WHAT IT TAKES")];
-    let mut parts =
-        Vec::from(section("Options, the cheapest first", Part::table(head, options.all_rows().iter().map(row))));
+    // Every assignor gives a single member all partitions.
+    let is_alone = report.basis.input.members.len() == 1;
+    let rows =
+        options.all_rows().iter().filter(|row| !(is_alone && matches!(row.change, PlannedChange::Assignor(_, 0))));
+    let mut parts = Vec::from(section("Options, the cheapest first", Part::table(head, rows.map(row))));
     let setting =
         |option: &PlanOption| Some(format!("{}: set {}", option.label(), report.instruction(&option.change)?));
     let steps = |option: &PlanOption| -> Vec<String> {
@@ -371,7 +375,11 @@ fn options(report: &PlanReport<'_>) -> Vec<Part> {
     let adds_members = options.helpful_options_best_first().any(|option| option.added_members > 0);
     // With --members, the assumptions say so.
     let is_unsaid = adds_members && report.plan().question.members <= 0;
-    let steps: Vec<String> = steps.chain(is_unsaid.then(|| NO_SHARED_LIMIT.to_owned())).collect();
+    let can_share = report.basis.input.members.iter().any(|member| member.owned.len() > 1);
+    let has_no_number = options.all_rows().iter().all(|row| row.added_members == 0);
+    let hint = (is_alone && can_share && has_no_number && report.plan().question.members <= 0).then_some(SINGLE_MEMBER);
+    let remarks = is_unsaid.then_some(NO_SHARED_LIMIT).into_iter().chain(hint);
+    let steps: Vec<String> = steps.chain(remarks.map(str::to_owned)).collect();
     parts.extend((!steps.is_empty()).then(|| Part::list(steps)));
     parts
 }
