@@ -9,7 +9,7 @@ pub(super) const SCENE: Scene = Scene {
     about: "Eight consumers for six partitions: two get nothing, whatever the assignor",
     lasts: 150,
     moment: (
-        24,
+        34,
         Caption {
             says: "checkout was scaled to 8 consumers, but carts has 6 partitions: two members can never get one.",
             shows: "group:checkout",
