@@ -75,6 +75,7 @@ pub mod diagnosis {
 
 pub mod report {
     pub use crate::output::report::{Outcome, json, table};
+    pub use crate::output::wording::advice::text as advice_text;
 }
 
 pub mod tui {

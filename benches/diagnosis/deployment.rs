@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use lagtop::assign::Assignor;
 use lagtop::internal::diagnosis::{Advice, Drain, GroupView, Question, what_if};
+use lagtop::internal::report::advice_text;
 use serde::{Deserialize, Serialize};
 
 use crate::now_ms;
@@ -219,7 +220,7 @@ impl<'a> Deployment<'a> {
                 let setting = advice.found.settings.first()?;
                 let value = setting.value.clone().or((setting.name == "group.instance.id").then(|| "ID".to_owned()))?;
                 let action = format!("{}={}", setting.name, value.rsplit('.').next()?);
-                if advice.text().contains("Stop all members first") {
+                if advice_text(advice).contains("Stop all members first") {
                     self.scale_to(0);
                 }
                 self.restart_in_turn([(setting.name.to_owned(), value)], |_| std::thread::sleep(BETWEEN_RESTARTS));

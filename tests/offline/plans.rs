@@ -6,6 +6,7 @@ use std::fs::File;
 use lagtop::internal::diagnosis::{Monitor, Preferences};
 use lagtop::internal::model::Zone;
 use lagtop::internal::recording::Stream;
+use lagtop::internal::report::advice_text;
 use lagtop::internal::tui::picture::{self, Shot};
 use lagtop::internal::tui::{Charset, Look, Theme};
 use serde_json::{Value, json};
@@ -92,7 +93,8 @@ fn on_a_real_group_the_plan_and_the_advice_hold_still() {
         if let Some(group) = view.groups.first().filter(|_| is_shown && (19_440..19_940).contains(&second)) {
             polls += 1;
             plans.push((0..group.partitions.len()).map(|index| group.planned_owner(index)).collect::<Vec<_>>());
-            remedies.push(group.advice().first().map(|advice| advice.text().split(':').next().unwrap().to_owned()));
+            remedies
+                .push(group.advice().first().map(|advice| advice_text(advice).split(':').next().unwrap().to_owned()));
         }
     }
     plans.dedup();

@@ -16,13 +16,14 @@
 //! | `shared_cause` | faults that affect several groups, such as a lost broker |
 //! | `case` | [`Case`], the input of every remedy: the group's view, its members' speeds and their absences |
 //! | `catalog` | every remedy, with its section of the manual |
-//! | `remedies` | one file for each family of remedies: when each applies, and what it says |
+//! | `remedies` | one file for each family of remedies: when each applies, the cause that it finds, and its step |
 //! | `symptoms` | where the backlog is, whether its commits move, and what changed |
 //! | `table` | the one table from those three to a cause, or to suspects |
 //! | `order` | what was seen, then a wait, then the table; and the tips beside the cause |
 //! | `remainder` | the extra step for the partitions that the advised option does not cure |
 //! | `planner` | the costly questions that a remedy may ask the plan stage |
-//! | `figures`, `setting` | the typed figures and the Kafka settings that advice carries |
+//! | `figures` | [`Cause`] with its typed figures, one file for each family. `output/wording/why/` words it |
+//! | `setting` | the Kafka settings that advice carries |
 //! | `lazy` | the methods of [`ExplainedGroup`] that compute the advice on first use |
 //!
 //! # Example
@@ -71,9 +72,10 @@ use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::rebalances::MemberIdentity;
 use crate::diagnosis::verdict::rules::{self, Rule};
 use crate::model::Name;
-use figures::{Cause, StepFigures};
-use what_changed::TimelineEvent;
+use figures::{BacklogOrigin, Cause, StepFigures, WaitCause};
+use what_changed::{TimelineEvent, TimelineEventKind};
 
+pub(crate) use case::speed::{RateChange, SpeedSource};
 pub(crate) use case::{AdviceContext, Case, LagForecast, lagtop_plan_command};
 pub(crate) use disturbance::Disturbance;
 pub(crate) use inputs::{AdviceSettings, CauseContext, CauseMemory, ExplainedGroup, prepare};
@@ -145,18 +147,17 @@ pub struct Advice {
     pub found: Found,
 }
 
-/// The content of one piece of advice: a sentence or two, and the numbers and settings that they mention.
+/// The content of one piece of advice: its cause as data, its step in words, and the settings that it recommends.
 #[derive(Debug, Clone, Default, PartialEq)]
 #[allow(clippy::struct_excessive_bools)] // each is a fact of its own
 pub struct Found {
     /// The full text of the advice, as the details page shows it.
-    full_text: String,
-    /// The cause, for the `Why` line of the group's summary.
-    cause_summary: Option<String>,
+    pub(crate) full_text: Vec<Passage>,
+    pub(crate) cause_in_summary: CauseInSummary,
     /// The next step in one sentence, for the `Do` line of the group's summary.
-    next_step: String,
+    pub(crate) next_step: String,
     /// The topic and member names that occur in the text, so that a screen can shorten them.
-    names_to_shorten: Vec<Name>,
+    pub(crate) names_to_shorten: Vec<Name>,
     pub(crate) cause: Cause,
     pub(crate) step: StepFigures,
     /// The likelier of two explanations, by the name of its remedy, unless that is the remedy of this advice.
@@ -182,13 +183,31 @@ pub struct Found {
     cause_before_rebalance: Option<Box<Advice>>,
     /// Set if the step is a check, and the text goes on with the cure of an overload in case the check finds nothing.
     check_before_cure: Option<CheckBeforeCure>,
-    tells_how_lag_rose: bool,
     /// The advice does not explain the group's current trouble, so it is listed last.
     is_secondary: bool,
     /// The advice would only make a harmless deployment cheaper, so the summary leaves it to the details page.
     is_tuning_tip: bool,
     /// The advice is about a few records that the group may have read after all, so any other comes before it.
     is_small_doubt: bool,
+}
+
+/// A part of the full text of a piece of advice. The parts are joined with nothing between them.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Passage {
+    Words(String),
+    /// Stands for the sentence about this cause, which need not be the advice's own: a check quotes the cure after it.
+    Cause(Box<Cause>),
+}
+
+/// Where a group's summary names the cause of a piece of advice.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum CauseInSummary {
+    /// Why has a supporting fact instead.
+    #[default]
+    Nowhere,
+    Why,
+    /// In brackets at the end of Do, because it is the reason for the step but not for the trouble.
+    AfterStep,
 }
 
 /// A remedy, with what it says about one group.
@@ -257,7 +276,9 @@ impl Advice {
     /// The fields that JSON has for this advice, besides those of every advice. Unknown figures are left out.
     pub fn figures(&self) -> Map<String, Value> {
         let Found { cause, step, likelier_cause, alternative, .. } = &self.found;
-        let parts = [json!(step), json!(cause), json!({ "cause": likelier_cause, "alternative": alternative })];
+        // A variant that serde skips has no figures, and fails to serialize.
+        let cause = serde_json::to_value(cause).unwrap_or_default();
+        let parts = [json!(step), cause, json!({ "cause": likelier_cause, "alternative": alternative })];
         let fields = parts.iter().filter_map(Value::as_object).flatten().filter(|(_, value)| !value.is_null());
         let round = |value: &Value| {
             value.as_f64().filter(|_| value.is_f64()).map_or_else(|| value.clone(), |rate| json!(rounded(rate)))
@@ -298,30 +319,18 @@ impl Advice {
             && self.cause_provenance() != Some(CauseProvenance::Unknown)
     }
 
-    /// The advice in a sentence or two.
-    pub fn text(&self) -> &str {
-        &self.found.full_text
-    }
-
-    /// The text of the advice, with each topic or member name abbreviated by the function `short`.
-    pub(crate) fn shortened(&self, short: impl Fn(&Name) -> String) -> String {
-        self.found.shorten_names_in(&self.found.full_text, &short)
-    }
-
-    /// The two lines of the group's summary: the cause, if the advice names one, and the next step. The function
-    /// `short` abbreviates the topic and member names in both.
-    pub(crate) fn cause_and_action_summary(&self, short: impl Fn(&Name) -> String) -> (Option<String>, String) {
-        let shorten = |text: &String| self.found.shorten_names_in(text, &short);
-        (self.found.cause_summary.as_ref().map(shorten), shorten(&self.found.next_step))
-    }
-
     pub(crate) fn has_own_why(&self) -> bool {
-        self.found.cause_summary.is_some()
+        self.found.cause_in_summary == CauseInSummary::Why
     }
 
     /// Whether Why is a sentence about the rise of the lag, and about no other event.
     pub(crate) fn tells_how_lag_rose(&self) -> bool {
-        self.found.tells_how_lag_rose
+        let Cause::Wait(WaitCause::Draining { origin: Some(origin), .. }) = &self.found.cause else { return false };
+        match origin {
+            BacklogOrigin::Rewind { .. } | BacklogOrigin::ThroughputFell { .. } => true,
+            BacklogOrigin::Event(event) => matches!(event, TimelineEventKind::InputRose { .. }),
+            BacklogOrigin::NoMembers { .. } => false,
+        }
     }
 
     /// The member that the advice is about.
@@ -340,34 +349,58 @@ impl Advice {
 }
 
 impl Found {
-    fn shorten_names_in(&self, text: &str, short: &impl Fn(&Name) -> String) -> String {
-        self.names_to_shorten.iter().fold(text.to_owned(), |text, name| text.replace(&*name.safe(), &short(name)))
-    }
-
-    /// Sets the cause and the next step that the group's summary shows, without changing the full text.
-    fn with_cause_and_action_summary(self, why: String, action: String) -> Self {
-        Self { cause_summary: Some(why), next_step: action, ..self }
-    }
-
     /// Creates advice whose text consists only of the action.
     fn new(action: impl Into<String>) -> Self {
         let action = action.into();
-        Self { full_text: action.clone(), next_step: action, ..Self::default() }
-    }
-
-    /// Appends a sentence to the full text, which only the details page shows.
-    fn with_appended_sentence(self, sentence: &str) -> Self {
-        Self { full_text: format!("{} {sentence}", self.full_text), ..self }
+        Self { next_step: action.clone(), ..Self::default() }.with_text(action)
     }
 
     /// Creates advice whose text is the cause followed by the action.
-    fn from_cause_and_action(why: String, action: impl Into<String>) -> Self {
-        let action = action.into();
-        Self::new(format!("{why}. {action}.")).with_cause_and_action_summary(why, action)
+    fn from_cause_and_action(cause: impl Into<Cause>, action: impl Into<String>) -> Self {
+        let (cause, action) = (cause.into(), action.into());
+        Self::default()
+            .with_cause_in_text("", cause.clone(), &format!(". {action}."))
+            .with_cause_and_action_summary(cause, action)
     }
 
-    fn about(self, cause: Cause) -> Self {
-        Self { cause, ..self }
+    /// Sets the cause, without naming it in the summary or the full text.
+    fn about(self, cause: impl Into<Cause>) -> Self {
+        Self { cause: cause.into(), ..self }
+    }
+
+    /// Sets the cause and makes it the summary's Why, without changing the full text.
+    fn with_why(self, cause: impl Into<Cause>) -> Self {
+        Self { cause_in_summary: CauseInSummary::Why, ..self.about(cause) }
+    }
+
+    /// The same, with the summary's next step.
+    fn with_cause_and_action_summary(self, cause: impl Into<Cause>, action: String) -> Self {
+        Self { next_step: action, ..self.with_why(cause) }
+    }
+
+    /// Replaces the full text.
+    fn with_text(self, words: String) -> Self {
+        Self { full_text: vec![Passage::Words(words)], ..self }
+    }
+
+    /// Appends a sentence to the full text, which only the details page shows.
+    fn with_appended_sentence(mut self, sentence: &str) -> Self {
+        self.full_text.push(Passage::Words(format!(" {sentence}")));
+        self
+    }
+
+    /// Appends the sentence about a cause to the full text, between two pieces of text.
+    fn with_cause_in_text(mut self, before: &str, cause: impl Into<Cause>, after: &str) -> Self {
+        let cause = Passage::Cause(Box::new(cause.into()));
+        self.full_text.extend([Passage::Words(before.to_owned()), cause, Passage::Words(after.to_owned())]);
+        self
+    }
+
+    /// Appends the full text of other advice, after the words that lead to it.
+    fn with_quoted_text(self, lead: &str, text: Vec<Passage>) -> Self {
+        let mut found = self.with_appended_sentence(&format!("{lead} "));
+        found.full_text.extend(text);
+        found
     }
 
     /// Records a second explanation, unless the advice has one.
@@ -418,8 +451,9 @@ impl Found {
     /// Appends what the program's users must know about the advised settings, unless the text already says it.
     fn append_caveats(&mut self, program: &Program) {
         for caveat in self.settings.iter().filter_map(|setting| program.caveat(setting.name)) {
-            if !self.full_text.contains(caveat) {
-                self.full_text = format!("{} {caveat}", self.full_text);
+            let has_caveat = |passage: &Passage| matches!(passage, Passage::Words(words) if words.contains(caveat));
+            if !self.full_text.iter().any(has_caveat) {
+                self.full_text.push(Passage::Words(format!(" {caveat}")));
             }
         }
     }

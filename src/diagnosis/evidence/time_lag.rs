@@ -31,6 +31,11 @@ impl TimeLag {
         }
     }
 
+    /// Whether a record waits, and its age or a lower bound of that is known.
+    pub(crate) fn is_measured(self) -> bool {
+        matches!(self, Self::Known { .. } | Self::MoreThan(_))
+    }
+
     /// The time lag itself; `None` for a lower bound, too.
     pub(crate) fn known(self) -> Option<Duration> {
         if matches!(self, Self::MoreThan(_)) { None } else { self.at_least() }

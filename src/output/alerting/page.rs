@@ -1,7 +1,7 @@
 //! The cause of a critical group in the words of a page. They become labels, so they have no figure that changes.
 
 use crate::diagnosis::cause::Advice;
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::{Cause, ExternalCause, MembershipCause, OffsetCause, SpeedCause, StopCause};
 
 /// By remedy. Others get no words, and the page names their remedy.
 const CAUSES: &[(&str, &str)] = &[
@@ -53,19 +53,25 @@ impl PagedCause {
         // A member id would be a new series after each restart.
         let subject = match (found, found.partition(), &scale_out.host, &scale_out.topic) {
             (_, Some((topic, number)), ..) => format!("partition {topic}-{number}"),
-            (Cause::BrokerTrouble { broker }, ..) => format!("broker {broker}"),
-            (Cause::SharedInstanceId { instance_id, .. }, ..) => format!("member {instance_id}"),
-            (Cause::SilentMembers { host: Some(host), .. } | Cause::SlowMember { host: Some(host), .. }, ..)
+            (Cause::External(ExternalCause::BrokerTrouble { broker, .. }), ..) => format!("broker {broker}"),
+            (Cause::Membership(MembershipCause::SharedInstanceId { instance_id, .. }), ..) => {
+                format!("member {instance_id}")
+            }
+            (
+                Cause::Stop(StopCause::SilentMembers { host: Some(host), .. })
+                | Cause::Speed(SpeedCause::SlowMember { host: Some(host), .. }),
+                ..,
+            )
             | (_, _, Some(host), _) => format!("member on {host}"),
             (
-                Cause::VanishedBacklog { topic, .. }
-                | Cause::InputStopped { topic, .. }
-                | Cause::TwoSubscriptions { topic, .. }
-                | Cause::NoConsumers { topic, .. },
+                Cause::Offset(OffsetCause::VanishedBacklog { topic, .. })
+                | Cause::External(ExternalCause::InputStopped { topic, .. })
+                | Cause::Membership(MembershipCause::TwoSubscriptions { topic, .. })
+                | Cause::Stop(StopCause::NoConsumers { topic, .. }),
                 ..,
             )
             | (.., Some(topic)) => format!("topic {topic}"),
-            (Cause::Shared { subject: Some(subject), .. }, ..) => subject.to_string(),
+            (Cause::External(ExternalCause::Shared { subject: Some(subject), .. }), ..) => subject.to_string(),
             _ => String::new(),
         };
         Some(Self { words, subject })

@@ -14,6 +14,7 @@ use crate::output::look::Look;
 use crate::output::table::groups::{GroupRow, Groups};
 use crate::output::table::printed::Printed;
 use crate::output::table::sorting::Sort;
+use crate::output::wording::advice;
 
 /// A profile with what was seen of its cluster, or with why that was not watched.
 type Watched = (Name, Result<(Outcome, Contents), String>);
@@ -86,7 +87,7 @@ fn cluster_head_lines(clusters: &[Cluster<'_>]) -> Vec<String> {
 fn advice(clusters: &[Cluster<'_>]) -> Vec<Item> {
     let of_cluster = |(name, snapshot): (&Name, &Snapshot<'_>)| {
         let item = |(id, text): (&Name, &str)| Item { about: Some(format!("{name}, {id}")), text: text.to_owned() };
-        snapshot.advice().map(|(group, advice)| item((&group.id, advice.text()))).collect::<Vec<_>>()
+        snapshot.advice().map(|(group, advice)| item((&group.id, &*advice::text(advice)))).collect::<Vec<_>>()
     };
     read(clusters).flat_map(of_cluster).collect()
 }

@@ -18,6 +18,7 @@ use crate::output::table::partitions::{PartitionRow, Partitions};
 use crate::output::table::printed::Printed;
 use crate::output::table::slices::{SliceRow, Slices, topics_of};
 use crate::output::table::sorting::Sort;
+use crate::output::wording::advice;
 use crate::output::wording::folded;
 use crate::output::wording::selection::{NO_READERS, may_read_selected_topics};
 use crate::output::wording::shared_cause;
@@ -75,9 +76,10 @@ impl<'a> Snapshot<'a> {
     /// Each piece of advice in full.
     fn all_advice(&self, width: Option<usize>) -> String {
         let line = |(group, advice): (&GroupView, &Advice)| {
+            let text = advice::text(advice);
             // A command stays on one line, so that it can be copied.
-            let has_command = advice.command().is_some_and(|command| advice.text().contains(command));
-            paragraph(&format!("advice for {}: {}", group.id, advice.text()), width.filter(|_| !has_command))
+            let has_command = advice.command().is_some_and(|command| text.contains(command));
+            paragraph(&format!("advice for {}: {text}", group.id), width.filter(|_| !has_command))
         };
         self.advice().map(line).collect()
     }
@@ -88,10 +90,7 @@ impl<'a> Snapshot<'a> {
         all.dedup_by_key(|(group, _)| &group.id);
         let mut out = String::new();
         for (group, advice) in &all {
-            let step = paragraph(
-                &format!("advice for {}: {}", group.id, advice.cause_and_action_summary(ToString::to_string).1),
-                width,
-            );
+            let step = paragraph(&format!("advice for {}: {}", group.id, advice::step(advice)), width);
             if out.lines().count() + step.lines().count() >= room {
                 break;
             }
@@ -144,7 +143,7 @@ impl<'a> Snapshot<'a> {
         }
         let of_group = |(group, advice): (&GroupView, &Advice)| Item {
             about: Some(group.id.to_string()),
-            text: advice.text().to_owned(),
+            text: advice::text(advice),
         };
         let problems = self.outcome.view.problems.iter().map(|problem| problem.to_string().into()).collect();
         for (title, items) in [("Advice", self.advice().map(of_group).collect::<Vec<_>>()), ("Problems", problems)] {

@@ -9,7 +9,7 @@ use super::{Cell, CellContext};
 use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
 use crate::diagnosis::cause::SupportingFactKind;
 use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SKEWED_LAG};
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::{Cause, SpeedCause};
 use crate::diagnosis::evidence::LossDeadline;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{Fold, GroupView};
@@ -303,7 +303,9 @@ pub(super) fn cause(group: &GroupView) -> Option<&'static str> {
     // Of a cause that is unknown, only a suspect that a measurement sets apart is worth the room.
     let remedy = match first.suspect() {
         Some("silent_members") if group.judgement.verdict == Verdict::Stopped => return Some(MAYBE_LONG_BATCH),
-        Some(suspect @ "slow_member") if matches!(first.found.cause, Cause::SlowMember { .. }) => suspect,
+        Some(suspect @ "slow_member") if matches!(first.found.cause, Cause::Speed(SpeedCause::SlowMember { .. })) => {
+            suspect
+        }
         Some(suspect @ "fetch_quota") => suspect,
         _ => first.remedy,
     };

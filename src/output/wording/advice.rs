@@ -3,17 +3,17 @@
 use crate::assign::Assignor;
 use crate::diagnosis::cause::attempts::AttemptOutcome;
 use crate::diagnosis::cause::what_changed::{TimelineEvent, TimelineEventKind};
-use crate::diagnosis::cause::{Advice, Setting};
+use crate::diagnosis::cause::{Advice, CauseInSummary, Passage, Setting};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::forecast::MemberLoads;
 use crate::diagnosis::plan::{Fit, PlanView};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::view::GroupView;
-use crate::model::{Tense, Wall};
+use crate::model::{Name, Tense, Wall};
 use crate::output::look::Look;
 use crate::output::wording::figures::{capital, plural};
 use crate::output::wording::plan_effect::{drain_times, is_blocked, lag_sum};
-use crate::output::wording::{plan, plan_properties, verdict};
+use crate::output::wording::{plan, plan_properties, verdict, why};
 
 /// The greatest width of a name.
 const PART: usize = 40;
@@ -110,7 +110,7 @@ pub(crate) fn last_change(group: &GroupView, now: Option<Wall>, look: &Look) -> 
 /// The answer to a what-if question, or else the most urgent advice.
 pub(crate) fn next_step(group: &GroupView, look: &Look) -> Option<NextStep> {
     let (all, more) = (split(group).0, group.advice().len());
-    let action = all.first().map(|advice| advice.cause_and_action_summary(|name| look.name(name, PART)).1);
+    let action = all.first().map(|advice| shortened(advice, step(advice), |name| look.name(name, PART)));
     if let Some(action) = super::headroom::step_for_traffic(group) {
         return Some(NextStep { action, more });
     }
@@ -174,12 +174,43 @@ pub(crate) fn pasted_commands(group: &GroupView) -> Option<String> {
 
 /// The cause that a piece of advice names.
 pub(crate) fn why(advice: &Advice, look: &Look) -> Option<String> {
-    advice.cause_and_action_summary(|name| look.name(name, PART)).0
+    let why = advice.has_own_why().then(|| why::present(&advice.found.cause))??;
+    Some(shortened(advice, why, |name| look.name(name, PART)))
 }
 
 /// One piece of advice.
 pub(crate) fn sentence(advice: &Advice, look: &Look) -> String {
-    advice.shortened(|name| look.name(name, PART))
+    shortened(advice, text(advice), |name| look.name(name, PART))
+}
+
+/// The same with all names in full.
+pub fn text(advice: &Advice) -> String {
+    let words = |passage: &Passage| match passage {
+        Passage::Words(words) => words.clone(),
+        Passage::Cause(cause) => why::present(cause).unwrap_or_default(),
+    };
+    advice.found.full_text.iter().map(words).collect()
+}
+
+/// The next step in one sentence, with all names in full.
+pub(crate) fn step(advice: &Advice) -> String {
+    let found = &advice.found;
+    if found.cause_in_summary == CauseInSummary::AfterStep
+        && let Some(reason) = why::present(&found.cause)
+    {
+        return format!("{} ({})", found.next_step, lowercase_first_letter(&reason));
+    }
+    found.next_step.clone()
+}
+
+fn lowercase_first_letter(sentence: &str) -> String {
+    let mut characters = sentence.chars();
+    characters.next().into_iter().flat_map(char::to_lowercase).chain(characters).collect()
+}
+
+/// Abbreviates the topic and member names in a sentence of the advice with the function `short`.
+pub(crate) fn shortened(advice: &Advice, words: String, short: impl Fn(&Name) -> String) -> String {
+    advice.found.names_to_shorten.iter().fold(words, |words, name| words.replace(&*name.safe(), &short(name)))
 }
 
 /// What the plan would change, or that it would not help.

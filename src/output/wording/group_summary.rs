@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use crate::diagnosis::assessment::{FloorFinding, PageReason, SeverityReason};
 use crate::diagnosis::cause::catalog::NO_INPUT;
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::{Cause, SpeedCause, StopCause, WaitCause};
 use crate::diagnosis::cause::lag_rise::{LagRise, RiseCause};
 use crate::diagnosis::cause::{Advice, CauseProvenance, SupportingFactKind, generic_first_step};
 use crate::diagnosis::evidence::{Drain, TimeLag, TimeLagLimit};
@@ -123,9 +123,14 @@ fn repeats(group: &GroupView, kind: SupportingFactKind) -> bool {
 /// Whether the cause's own sentence has the two rates with which the lag rose.
 fn has_rates_of_rise(cause: &Advice, rise: &LagRise) -> bool {
     match (&cause.found.cause, rise.cause) {
-        (Cause::Draining { .. }, RiseCause::InputUp | RiseCause::OutputDown) => cause.tells_how_lag_rose(),
+        (Cause::Wait(WaitCause::Draining { .. }), RiseCause::InputUp | RiseCause::OutputDown) => {
+            cause.tells_how_lag_rose()
+        }
         (
-            Cause::SlowerTogether { output_before, output } | Cause::SlowDeployment { output_before, output, .. },
+            Cause::Speed(
+                SpeedCause::SlowerTogether { output_before, output, .. }
+                | SpeedCause::SlowDeployment { output_before, output, .. },
+            ),
             RiseCause::OutputDown,
         ) => {
             let of_rise = [rise.rates_before.map(|before| before.consume_rate), Some(rise.rates_during.consume_rate)];
@@ -147,7 +152,9 @@ fn member_in_why(group: &GroupView) -> Option<usize> {
     }
     // The sentence about a commit that one owner does not move names that owner.
     let of_stuck_commit = || match &cause.found.cause {
-        Cause::StuckCommit { partitions: Some(_), .. } => group.partitions[group.partition_named_by_cause()?].owner,
+        Cause::Stop(StopCause::StuckCommit { partitions: Some(_), .. }) => {
+            group.partitions[group.partition_named_by_cause()?].owner
+        }
         _ => None,
     };
     let named = cause.member_id().and_then(|id| group.members.iter().position(|member| member.id == *id));
@@ -192,8 +199,8 @@ fn facts(group: &GroupView, fresh: bool, now: Option<Wall>, look: &Look) -> Vec<
     let others = others(group, group.judgement.lead(), rebalances.is_some(), look);
     // Until the group catches up, Why has the change of pace.
     let is_recovering = group.judgement.verdict == Verdict::CatchingUp;
-    let what_came_of_fix =
-        advice::last_change(group, now, look).or_else(|| is_recovering.then(|| group.describe_pace_change())?);
+    let what_came_of_fix = advice::last_change(group, now, look)
+        .or_else(|| is_recovering.then(|| group.new_pace())?.as_ref().map(super::why::new_pace));
     let first = [
         (SupportingFactKind::Other, what_came_of_fix.filter(|_| fresh)),
         (SupportingFactKind::Other, assumed_backlog(group)),

@@ -28,3 +28,4 @@ pub(crate) mod selection;
 pub(crate) mod shared_cause;
 pub(crate) mod time;
 pub(crate) mod verdict;
+mod why;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::assign::Assignor;
 use crate::assign::switch::Setup;
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::{Cause, WaitCause};
 use crate::diagnosis::evidence::{Drain, MemberForecast, NoDrain};
 use crate::diagnosis::forecast::SpareCapacity;
 use crate::diagnosis::plan::{
@@ -68,7 +68,7 @@ pub(crate) fn advised_wait(group: &GroupView) -> Option<Duration> {
     let Drain::In(time) = group.drain_at_present_rates() else { return None };
     let is_advised = group.advice().iter().any(|advice| {
         advice.advised_option() == Some(&PlannedChange::Leave)
-            && matches!(advice.found.cause, Cause::Draining { drain_ms: Some(_) })
+            && matches!(advice.found.cause, Cause::Wait(WaitCause::Draining { drain_ms: Some(_), .. }))
     });
     is_advised.then_some(time)
 }

@@ -1,6 +1,7 @@
 //! The second answer: after a step that failed, and while a disturbance recurs.
 
 use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
+use lagtop::internal::report::advice_text;
 
 use super::invariants::seeds;
 use super::observed::{begins_with, lacks, says};
@@ -13,7 +14,7 @@ use crate::support::{group, lagtop, recordings, run};
 const LONGEST_WAIT: i64 = 300;
 
 fn never_says(words: &'static str) -> impl Fn(&GroupView) -> bool {
-    move |group| !group.advice().iter().any(|advice| advice.text().contains(words))
+    move |group| !group.advice().iter().any(|advice| advice_text(advice).contains(words))
 }
 
 #[test]
@@ -41,7 +42,7 @@ fn a_member_that_dies_before_its_first_commit_is_no_slow_poller() {
         throughout(name, "06:08:30", "06:13:30", |group| {
             begins_with("crash_loop")(group) && never_says("skip it")(group)
         });
-        at(name, END, |group| !group.advice().iter().any(|advice| advice.text().contains("Pay-2")));
+        at(name, END, |group| !group.advice().iter().any(|advice| advice_text(advice).contains("Pay-2")));
     }
 }
 

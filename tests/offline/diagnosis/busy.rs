@@ -2,7 +2,8 @@
 //! begin minutes into their faults. In most, a proxy has delayed each answer. The groups are called FAULT-CLIENT, after
 //! how they were set up.
 
-use lagtop::internal::diagnosis::{Advice, Drain, TimeLag, Verdict};
+use lagtop::internal::diagnosis::{Drain, TimeLag, Verdict};
+use lagtop::internal::report::advice_text;
 
 use super::drain;
 use super::invariants::seeds;
@@ -82,7 +83,7 @@ fn a_recovery_that_lagtop_has_just_found_gets_no_costly_step() {
 fn advice_calls_a_lower_bound_on_an_age_a_bound() {
     let polls = moments("answers-in-250ms-describe/poison-rd", "01:46:53", "01:48:13");
     let with_bounds = polls.iter().filter(|(_, group)| matches!(group.time_lag, TimeLag::MoreThan(_)));
-    let texts = with_bounds.flat_map(|(_, group)| group.advice()).map(Advice::text);
+    let texts = with_bounds.flat_map(|(_, group)| group.advice()).map(advice_text);
     let ages: Vec<_> = texts.filter(|text| text.contains("stands still at a record")).collect();
     assert!(!ages.is_empty() && ages.iter().all(|text| text.contains("waited for more than")), "{ages:?}");
 }

@@ -1,14 +1,15 @@
 //! What lagtop says after a fix. In `paged-witness`, the groups are called FAULT-CLIENT, and get their fix at 07:55:47.
 
 use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
+use lagtop::internal::report::advice_text;
 
 use super::late_start::is_first_step;
 use super::production::is_critical;
 use super::replay::{END, advises, at, is, moments, throughout};
 use super::simulator::incident::IncidentScore;
 
-fn first_advice(group: &GroupView) -> &str {
-    group.advice().first().map_or("", |advice| advice.text())
+fn first_advice(group: &GroupView) -> String {
+    group.advice().first().map_or_default(advice_text)
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! conditions are model-labelled. A recording whose name ends in `-off` has no `__consumer_offsets`.
 
 use lagtop::internal::diagnosis::{Direction, Drain, GroupView, Severity, Tally, TallyPart, Verdict};
+use lagtop::internal::report::advice_text;
 
 use super::replay::{END, advises, at, frames, is, is_calm, moments, path, replay, throughout};
 use super::{capacity, describe, drain, remedies, rule};
@@ -92,7 +93,9 @@ fn the_root_cause_is_the_first_remedy() {
 #[test]
 #[ignore = "long: replays whole recordings"]
 fn settings_work_with_the_groups_client() {
-    let says = |group: &GroupView, words: &str| format!("{:?}", group.advice()).contains(words);
+    let says = |group: &GroupView, words: &str| {
+        group.advice().iter().any(|advice| format!("{} {advice:?}", advice_text(advice)).contains(words))
+    };
     // Batches take 15 s. The storm went on at 20 s and ended at 40 s.
     at("poll-848", "00:29:08", |group| {
         let advice = group.advice().iter().find(|advice| advice.remedy == "slow_poll");
@@ -138,7 +141,7 @@ fn polls_tell_slow_polls_from_restarts_and_lost_sessions() {
 fn every_partition_of_a_crash_loop_is_named() {
     let mut moments = moments("scale-out/poison-exit-java", "0", END).into_iter();
     let (_, group) = moments.find(|(_, group)| advises(group, "stuck_record")).expect("the advice");
-    let text = group.advice()[0].text();
+    let text = advice_text(&group.advice()[0]);
     assert!(text.contains("offset 301 of") && text.contains("offset 306 of") && !text.contains("reset"), "{text}");
 }
 

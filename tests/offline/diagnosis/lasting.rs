@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
+use lagtop::internal::report::advice_text;
 
 use super::invariants::seeds;
 use super::production::is_critical;
@@ -136,7 +137,7 @@ fn a_fault_that_begins_between_two_distant_polls_is_no_usual_peak() {
 #[test]
 fn a_recovery_may_be_a_dip_until_it_has_held() {
     let polls = after_outage(1, 10 * MINUTE, 3.0).watch(4 * MINUTE);
-    let waits = polls.iter().filter_map(|group| Some(group.advice().first()?.text()));
+    let waits = polls.iter().filter_map(|group| group.advice().first().map(advice_text));
     let mut doubts: Vec<bool> =
         waits.filter(|text| text.contains("the backlog drains in")).map(|text| text.contains("may be a dip")).collect();
     doubts.dedup();

@@ -2,6 +2,7 @@
 //! called FAULT-CLIENT.
 
 use lagtop::internal::diagnosis::{GroupView, Severity};
+use lagtop::internal::report::advice_text;
 
 use super::remedies;
 use super::replay::{at, path, throughout};
@@ -41,13 +42,14 @@ fn with_describe_alone_the_cause_is_named_in_half_a_minute_and_stays() {
 #[ignore = "long: replays whole recordings"]
 fn no_costly_step_comes_before_its_evidence() {
     throughout("paged-describe/slowdb-java", "08:09:35", "08:11:45", |group| {
-        let checks_database = group.advice().first().is_some_and(|first| first.text().contains("Check the database"));
+        let checks_database =
+            group.advice().first().is_some_and(|first| advice_text(first).contains("Check the database"));
         group.advice().is_empty() || is_first_step(group, "shared_limit") || checks_database
     });
     for healthy in ["sink-java", "longbatch-java", "backfill-kip848"] {
         throughout(&format!("paged-describe/{healthy}"), "08:09:35", "08:11:45", |group| {
             group.judgement.severity != Severity::Critical
-                && group.advice().iter().all(|advice| !advice.text().contains("restart it"))
+                && group.advice().iter().all(|advice| !advice_text(advice).contains("restart it"))
         });
     }
 }

@@ -4,6 +4,7 @@ mod all_clear;
 mod ledger;
 
 use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
+use lagtop::internal::report::advice_text;
 
 use super::replay::{END, advises, at, is, is_calm, throughout};
 use crate::support::{lagtop, recordings, run};
@@ -25,7 +26,7 @@ fn resets_to_earliest(group: &GroupView) -> bool {
 }
 
 fn says(group: &GroupView, words: &str) -> bool {
-    group.advice()[0].text().contains(words)
+    advice_text(&group.advice()[0]).contains(words)
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! clusters in which a guess is wrong. The right answers are model-labelled.
 
 use lagtop::internal::diagnosis::{GroupView, Severity, Verdict};
+use lagtop::internal::report::advice_text;
 use serde_json::Value;
 
 use super::production::is_critical;
@@ -14,7 +15,7 @@ pub(super) fn begins_with(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
 }
 
 pub(super) fn says(words: &'static str) -> impl Fn(&GroupView) -> bool {
-    move |group| group.advice().first().is_some_and(|advice| advice.text().contains(words))
+    move |group| group.advice().first().is_some_and(|advice| advice_text(advice).contains(words))
 }
 
 pub(super) fn lacks(remedy: &'static str) -> impl Fn(&GroupView) -> bool {
@@ -201,7 +202,7 @@ fn a_name_in_the_configuration_runs_nothing_in_a_shell() {
 }
 
 fn first_says(words: &'static str) -> impl Fn(&GroupView) -> bool {
-    move |group| group.advice().first().is_some_and(|advice| advice.text().contains(words))
+    move |group| group.advice().first().is_some_and(|advice| advice_text(advice).contains(words))
 }
 
 #[test]

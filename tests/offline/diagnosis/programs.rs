@@ -1,13 +1,14 @@
 //! The advice fits the program that runs the group. These are recordings of off-the-shelf programs on Kafka 4.4.
 
 use lagtop::internal::diagnosis::GroupView;
+use lagtop::internal::report::advice_text;
 
 use super::late_start::is_first_step;
 use super::observed::says;
 use super::replay::{advises, at, throughout};
 
 fn never_says(words: &str) -> impl Fn(&GroupView) -> bool {
-    move |group| !group.advice().iter().any(|advice| advice.text().contains(words))
+    move |group| !group.advice().iter().any(|advice| advice_text(advice).contains(words))
 }
 
 #[test]

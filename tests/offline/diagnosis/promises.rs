@@ -2,6 +2,7 @@
 
 use lagtop::internal::diagnosis::GroupView;
 use lagtop::internal::frame::{Frame, Stamped};
+use lagtop::internal::report::advice_text;
 
 use super::clients::{plan, row};
 use super::observed::{begins_with, says};
@@ -64,7 +65,7 @@ fn an_assignor_that_kept_two_partitions_together_corrects_the_model() {
     // The lag grew from the start. The members were restarted with round robin at 08:02.
     let moments = with_custom_id("sarama-live", "near");
     assert_between(&moments, "08:03:40", "08:04:00", says("but roundrobin kept near-1 and near-2 together."));
-    assert_between(&moments, "08:03:40", "08:04:00", |group| !group.advice()[0].text().contains("deployment"));
+    assert_between(&moments, "08:03:40", "08:04:00", |group| !advice_text(&group.advice()[0]).contains("deployment"));
     let page = output("snapshot", "sarama-live", &["-g", "near", "--assume-client", "java"]);
     assert!(page.contains("roundrobin kept near-1 and near-2 together"), "{page}");
 }

@@ -1,6 +1,7 @@
 //! Advice on recordings whose truth is known, and on simulated groups that follow it. The conditions are model-labelled.
 
 use lagtop::internal::diagnosis::GroupView;
+use lagtop::internal::report::advice_text;
 
 use super::production::output;
 use super::replay::{END, advises, at, throughout};
@@ -8,7 +9,7 @@ use super::simulator::follow::Followed;
 use super::simulator::workload::Fault;
 
 fn begins_with(group: &GroupView, remedy: &str, words: &str) -> bool {
-    group.advice().first().is_some_and(|advice| advice.remedy == remedy && advice.text().contains(words))
+    group.advice().first().is_some_and(|advice| advice.remedy == remedy && advice_text(advice).contains(words))
 }
 
 #[test]
@@ -68,7 +69,7 @@ fn the_first_advice_answers_the_verdict() {
     // Its records wait no longer than its name says.
     throughout("retry-topic/mailer-retry-160000", "05:02:00", END, |it| it.advice().is_empty());
     throughout("mirror-target/shipping", "05:08:00", "05:42:00", |it| {
-        it.advice().iter().all(|it| it.text().contains("MirrorMaker"))
+        it.advice().iter().all(|it| advice_text(it).contains("MirrorMaker"))
     });
     for (group, remedy) in [("hot", "hot_partition"), ("leak", "more_members"), ("skew", "skewed_lag")] {
         at(group, "05:23:20", |group| begins_with(group, remedy, ""));

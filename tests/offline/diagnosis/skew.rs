@@ -4,6 +4,7 @@ use lagtop::internal::diagnosis::{Drain, GroupView, Monitor, NoDrain, PartitionL
 use lagtop::internal::frame::{Frame, Stamped};
 use lagtop::internal::model::At;
 use lagtop::internal::recording::Stream;
+use lagtop::internal::report::advice_text;
 
 use super::drain;
 use super::observed::{begins_with, lacks, says};
@@ -114,8 +115,7 @@ fn no_poll_after_a_rebalance_advises_members_where_one_move_is_the_cure() {
     let mut stream = Stream::open(file).expect("a recording");
     let moments = replay(std::iter::from_fn(|| stream.next_frame().expect("a frame")));
     let billing = moments.iter().filter(|(_, group)| group.id.raw() == "billing");
-    let steps: Vec<_> =
-        billing.filter_map(|(_, group)| group.advice().first()).map(|step| step.text().to_owned()).collect();
+    let steps: Vec<_> = billing.filter_map(|(_, group)| group.advice().first()).map(advice_text).collect();
     assert!(steps.iter().filter(|step| step.contains("lag-balanced plan")).count() > 10, "{steps:#?}");
     assert!(!steps.iter().any(|step| step.starts_with("Scale") || step.contains("and add")), "{steps:#?}");
 }

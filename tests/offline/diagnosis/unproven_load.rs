@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use fastrand::Rng;
 use lagtop::internal::diagnosis::GroupView;
+use lagtop::internal::report::advice_text;
 use serde_json::Value;
 
 use super::late_start::{is_first_step, printed};
@@ -41,8 +42,8 @@ fn after_slowdown(seconds: i64) -> Simulation {
     simulation
 }
 
-fn first_text(group: &GroupView) -> &str {
-    group.advice().first().map_or("", |advice| advice.text())
+fn first_text(group: &GroupView) -> String {
+    group.advice().first().map_or_default(advice_text)
 }
 
 fn is_told_to_check_first(group: &GroupView) -> bool {

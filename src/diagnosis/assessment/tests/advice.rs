@@ -5,6 +5,7 @@ use crate::diagnosis::assessment::SeverityReason;
 use crate::diagnosis::cause::Advice;
 use crate::diagnosis::evidence::Drain;
 use crate::model::Cluster;
+use crate::output::wording::advice::text as advice_text;
 
 fn remedies(advice: &[Advice]) -> Vec<&str> {
     advice.iter().map(|advice| advice.remedy).collect()
@@ -24,7 +25,7 @@ fn a_growing_lag_needs_as_many_members_as_its_assignor_can_use() {
     assert_eq!(verdict(&group), (Verdict::Lagging, Severity::Critical));
     // With four members each has one partition, which gets 100 records a second.
     assert_eq!(remedies(group.advice()), ["more_members"], "{:#?}", group.advice());
-    assert_eq!(group.advice()[0].text(), "Scale from 2 to 4 members, to clear the lag in 6m.");
+    assert_eq!(advice_text(&group.advice()[0]), "Scale from 2 to 4 members, to clear the lag in 6m.");
     let first = scene().for_seconds(30, |scene, _| falls_behind(scene));
     assert_eq!(remedies(first.advice()), [""; 0], "30 s of data");
 
@@ -67,7 +68,7 @@ fn a_member_that_hangs_is_not_expected_to_drain_at_its_old_speed() {
         if group.members[0].is_silent(&group.partitions) {
             if group.judgement.verdict != Verdict::Stopped {
                 silent_polls += 1;
-                assert!(group.advice()[0].text().contains("m0 has committed nothing"), "{:#?}", group.advice());
+                assert!(advice_text(&group.advice()[0]).contains("m0 has committed nothing"), "{:#?}", group.advice());
             }
             assert_eq!(group.plan_options().all_rows(), [], "at {} s", scene.now());
             assert!(!matches!(group.drain_at_present_rates(), Drain::In(_)), "at {} s", scene.now());

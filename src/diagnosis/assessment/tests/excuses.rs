@@ -3,6 +3,7 @@
 use super::*;
 use crate::diagnosis::evidence::Reset;
 use crate::diagnosis::evidence::limits::rule_book::RuleBook;
+use crate::output::wording::advice::text as advice_text;
 
 fn excuses(group: &GroupView) -> Vec<String> {
     group
@@ -79,7 +80,7 @@ fn what_arrives_in_a_partition_without_a_commit_is_counted_and_not_excused_for_l
     });
     assert_eq!(verdict(&group), (Verdict::Lagging, Severity::Warn));
     assert_eq!(group.severity_assessment().records_without_commit.map(|waiting| waiting.records), Some(980));
-    let advice = group.advice()[0].text();
+    let advice = advice_text(&group.advice()[0]);
     assert!(advice.contains("Check whether its consumers are assigned t-1"), "{advice}");
 }
 
@@ -128,7 +129,7 @@ fn a_member_that_hangs_a_second_time_is_not_taken_for_a_sink() {
             scene.read_all();
         }
     });
-    let advice: Vec<_> = group.advice().iter().map(crate::diagnosis::cause::Advice::text).collect();
+    let advice: Vec<_> = group.advice().iter().map(advice_text).collect();
     assert_eq!((verdict(&group), group.incidents().len()), ((Verdict::Stopped, Severity::Critical), 1));
     assert!(advice[0].contains("thread dump") && !advice[0].contains("sink"), "{advice:?}");
 }

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::diagnosis::evidence::limits::rule_book::GroupRule;
+use crate::output::wording::advice::text as advice_text;
 
 /// A group that kept up, and has had no members for this many seconds.
 fn stopped(mut scene: Scene, seconds: u64) -> Scene {
@@ -103,7 +104,7 @@ fn a_certain_and_a_possible_skip_add_up_to_a_bound() {
     scene.read_all();
     let assert_says = |scene: &mut Scene, words: &str| {
         let group = scene.for_seconds(10, |_, _| ());
-        let texts: Vec<_> = group.advice().iter().map(|advice| advice.text().to_string()).collect();
+        let texts: Vec<_> = group.advice().iter().map(advice_text).collect();
         assert!(texts.iter().any(|text| text.starts_with(words)), "{texts:?}");
     };
     assert_says(&mut scene, "Up to 5k skipped records are still in the log");

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use crate::diagnosis::cause::figures::NewPace;
 use crate::diagnosis::cause::lag_rise::RiseCause;
 use crate::diagnosis::cause::symptoms::stop::MemberSilence;
-use crate::diagnosis::cause::{Case, ExplainedGroup};
+use crate::diagnosis::cause::{Case, ExplainedGroup, RateChange};
 use crate::diagnosis::evidence::{Drain, PaceChange};
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rank::{Severity, Verdict};
@@ -12,7 +13,6 @@ use crate::diagnosis::tuning::{COMPLETE, RATE_RISE_FACTOR};
 use crate::diagnosis::verdict::Distance::{Behind, BehindBy};
 use crate::diagnosis::verdict::{Finding, Position, Reason, rules};
 use crate::model::At;
-use crate::model::figures::{and_more, rate};
 
 /// After a change that works, another one must save this much. It takes a rollout, and its forecast may be off.
 const MIN_TIME_SAVED_BY_SECOND_CHANGE: Duration = Duration::from_secs(180);
@@ -55,19 +55,17 @@ impl ExplainedGroup {
         self.late_members().find(|member| self.member_progress(*member).is_pace_new)
     }
 
-    /// `billing-1 reads 50/s, up from 17/s`, if late members have sped up or commit again.
-    pub(crate) fn describe_pace_change(&self) -> Option<String> {
+    /// `None` unless late members have sped up or commit again.
+    pub(crate) fn new_pace(&self) -> Option<NewPace> {
         let mut changed =
             self.late_members().filter_map(|member| Some((member, self.member_progress(member).pace_change?)));
         let (first, change) = changed.next()?;
         let member = &self.members[first];
-        let who = format!("{}{}", member.name(), and_more(changed.count()));
-        Some(match (change, member.rates.consumed) {
-            (PaceChange::Faster(before), Some(now)) => {
-                format!("{who} sped up, from {} to {}", rate(before.into()), rate(now.per_second))
-            }
-            _ => format!("{who} began to commit again"),
-        })
+        let speed = match (change, member.rates.consumed) {
+            (PaceChange::Faster(before), Some(now)) => Some(RateChange { before: before.into(), now: now.per_second }),
+            _ => None,
+        };
+        Some(NewPace { who: member.name(), others: changed.count(), speed })
     }
 }
 

@@ -17,7 +17,7 @@ use crate::model::GroupKind;
 
 /// An earlier rate and the current rate, in records per second.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(in crate::diagnosis::cause) struct RateChange {
+pub(crate) struct RateChange {
     pub before: f64,
     pub now: f64,
 }
@@ -30,7 +30,7 @@ pub(in crate::diagnosis::cause) struct EarlierSpeed {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::diagnosis::cause) enum SpeedSource {
+pub(crate) enum SpeedSource {
     /// The highest input that lagtop has seen the member keep up with. The highest of many rates is a little too high.
     KeptUp,
     /// The least speed at which the commits can have got where they are, by the timestamps of the records.

@@ -8,7 +8,7 @@ use crate::assign::switch::Setup;
 use crate::diagnosis::cause::case::absences::HOUR;
 use crate::diagnosis::cause::case::speed::{is_overloaded, lacks_capacity};
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
-use crate::diagnosis::cause::figures::{Cause, StepFigures, Sum};
+use crate::diagnosis::cause::figures::{MembershipCause, StepFigures, Sum};
 use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind, lagtop_plan_command};
 use crate::diagnosis::evidence::Drain;
@@ -170,7 +170,7 @@ pub(in crate::diagnosis::cause) fn eager_protocol(case: &Case<'_>) -> Option<Fou
     };
     let (paused, cooperative_paused) = comparison.unzip();
     let found = found
-        .about(Cause::EagerProtocol { rebalances, members, paused, cooperative_paused })
+        .about(MembershipCause::EagerProtocol { rebalances, members, paused, cooperative_paused })
         .with_supporting_fact_kind(SupportingFactKind::Rebalances);
     // `group.protocol=consumer` helps too, but clients refuse it beside this setting.
     Some(with_assignor_setting(case, found, Assignor::CooperativeSticky))
@@ -226,18 +226,19 @@ fn advise_assignor_for_idle_members(case: &Case<'_>) -> Option<Found> {
     if better.is_some_and(|better| case.program.setting(better).is_none()) {
         return None;
     }
-    let members = plural(idle, "member");
+    let (members, partitions) = (case.members.len(), case.partitions.len());
+    let why = MembershipCause::IdleMembers { idle, members, partitions, is_kafka_go: client == Client::KafkaGo };
     let found = if let Some(better) = better {
-        let text = format!("Switch to the {better} assignor, to use the {members} that range leaves out.");
+        let text =
+            format!("Switch to the {better} assignor, to use the {} that range leaves out.", plural(idle, "member"));
         with_assignor_setting(case, Found::new(text).with_advised_option(PlannedChange::Assignor(better, 0)), better)
+            .about(why)
     } else {
-        let why = format!("kafka-go's balancers deal each topic by itself, and leave {members} idle");
         Found::from_cause_and_action(
             why,
             "Use one group per topic, and copy this group's offsets to each one before it starts",
         )
         .with_appended_sentence(&case.new_group_offsets_warning())
     };
-    let found = found.with_supporting_fact_kind(SupportingFactKind::IdleMembers);
-    Some(found.about(Cause::IdleMembers { idle, members: case.members.len(), partitions: case.partitions.len() }))
+    Some(found.with_supporting_fact_kind(SupportingFactKind::IdleMembers))
 }

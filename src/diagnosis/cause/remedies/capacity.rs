@@ -4,7 +4,7 @@ use super::more_partitions::advise_more_partitions;
 use crate::assign::program::{Program, Scaling};
 use crate::diagnosis::cause::case::speed::{is_overloaded, lacks_capacity};
 use crate::diagnosis::cause::catalog::{HOT_PARTITION, SHARED_BOTTLENECK};
-use crate::diagnosis::cause::figures::{Millis, ScaleOut};
+use crate::diagnosis::cause::figures::{Millis, ScaleOut, SpeedCause};
 use crate::diagnosis::cause::remainder::with_note_on_partitions_still_late;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::{Drain, PartitionView};
@@ -80,9 +80,8 @@ pub(in crate::diagnosis::cause) fn more_members(case: &Case<'_>) -> Option<Found
 /// Nothing shows how many readers such a job has, so neither a number of members nor more partitions can be advised.
 fn advise_more_parallelism(case: &Case<'_>) -> Found {
     let most = case.partitions.len();
-    let why = "More records arrive than are read, by a job that commits without members, as Flink does".to_owned();
     let action = format!("Raise the job's parallelism, up to one reader for each partition ({most})");
-    let mut found = Found::from_cause_and_action(why, action);
+    let mut found = Found::from_cause_and_action(SpeedCause::OverloadedJob, action);
     found.step.scale_out.most = Some(most);
     found
         .with_appended_sentence("If it has that many, speed up the job.")
@@ -216,7 +215,7 @@ impl<'a> ScalingScope<'a> {
 /// text.
 fn finish_action_sentence(step: Found, end: &str) -> Found {
     let sentence = format!("{}{end}", step.next_step);
-    Found { full_text: sentence.clone(), next_step: sentence, ..step }
+    Found { next_step: sentence.clone(), ..step }.with_text(sentence)
 }
 
 fn scale_out_advice_without_forecast(case: &Case<'_>, scope: &ScalingScope<'_>) -> Found {
@@ -244,7 +243,7 @@ fn scale_out_advice_from_forecast(case: &Case<'_>, scope: &ScalingScope<'_>, nee
             Some(partial) => {
                 let step = scope.advice_to_scale_to(goal);
                 let text = format!("{}: {}.", step.next_step, partial.describe_partitions_catching_up());
-                with_note_on_partitions_still_late(case, Found { full_text: text, ..step }, option)
+                with_note_on_partitions_still_late(case, step.with_text(text), option)
             }
             None => finish_action_sentence(
                 scope.advice_to_scale_to(goal),

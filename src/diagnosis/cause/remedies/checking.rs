@@ -4,13 +4,12 @@ use std::time::Duration;
 
 use super::stopped::advise_on_unassigned_new_partitions;
 use crate::diagnosis::cause::attempts::pending::Check;
-use crate::diagnosis::cause::attempts::{AddedPartitions, AttemptOutcome, Step, Timeout};
-use crate::diagnosis::cause::figures::{Cause, Millis};
-use crate::diagnosis::cause::{Case, CauseProvenance, Disturbance, Found, SupportingFactKind};
+use crate::diagnosis::cause::attempts::{AddedPartitions, AttemptOutcome, Step};
+use crate::diagnosis::cause::figures::{Millis, RecentEvent, WaitCause};
+use crate::diagnosis::cause::{Case, CauseInSummary, CauseProvenance, Disturbance, Found, SupportingFactKind};
 use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::COMMIT_GRACE;
-use crate::model::figures::{duration, plural};
 
 const WAIT_FOR_COMMITS: &str = "Wait for the members' next commits before you change anything";
 
@@ -21,9 +20,11 @@ pub(in crate::diagnosis::cause) fn await_effect(case: &Case<'_>) -> Option<Found
     Some(match case.pending_check()? {
         Check::Change(change) => advice_after_change(case, change),
         Check::Disturbance { ago, disturbance } => advice_after_disturbance(case, ago, disturbance),
-        Check::NewPace { member } => Found::from_cause_and_action(case.describe_pace_change()?, WAIT_FOR_COMMITS)
-            .with_names_to_shorten([&case.members[member].name()])
-            .with_named_member(&case.members[member]),
+        Check::NewPace { member } => {
+            Found::from_cause_and_action(WaitCause::NewPace(case.new_pace()?), WAIT_FOR_COMMITS)
+                .with_names_to_shorten([&case.members[member].name()])
+                .with_named_member(&case.members[member])
+        }
     })
 }
 
@@ -39,8 +40,7 @@ pub(in crate::diagnosis::cause) fn await_end_of_storm(case: &Case<'_>) -> Option
     if !is_storm || has_left || case.rebalances.ongoing.is_some() || case.now.since(attempt.at) > case.storm.window {
         return None;
     }
-    let departures = if kind == Timeout::Session { "lost their session" } else { "polled too slowly" };
-    let why = format!("Members repeatedly {departures}, and the {} is now {}", kind.title(), duration(to));
+    let why = WaitCause::RaisedTimeout { kind, to };
     let found = Found::from_cause_and_action(why, "Wait: no member has left under the new timeout");
     Some(found.with_supporting_fact_kind(SupportingFactKind::Rebalances))
 }
@@ -65,8 +65,8 @@ pub(in crate::diagnosis::cause) fn await_new_partitions(case: &Case<'_>) -> Opti
         return None;
     }
     let ago = case.now.since(added.at);
-    let why = format!("{} grew to {} partitions {} ago", added.topic, added.count, duration(ago));
-    let found = advice_to_wait_after(case, why, ago, "Wait until the input has spread over them");
+    let event = RecentEvent::Partitions(added.clone());
+    let found = advice_to_wait_after(case, event, ago, "Wait until the input has spread over them");
     Some(found.with_names_to_shorten([&added.topic]))
 }
 
@@ -76,48 +76,29 @@ fn advice_after_change(case: &Case<'_>, change: &Change) -> Found {
         None => "Wait until the effect of the change is measured",
         Some(_) => "Wait: it reads more than it receives now",
     };
-    let why = match change.members {
-        (0, started) => format!("{} started {} ago", plural(started, "member"), duration(ago)),
-        _ => format!("Changed {} ago: {}", duration(ago), change.describe("to")),
-    };
-    advice_to_wait_after(case, why, ago, action)
+    advice_to_wait_after(case, RecentEvent::Members(change.clone()), ago, action)
 }
 
 fn advice_after_disturbance(case: &Case<'_>, ago: Duration, disturbance: Disturbance) -> Found {
-    let what = match disturbance {
-        Disturbance::SharedCause => "A shared cause ended",
-        Disturbance::Transaction => "A transaction that held it ended",
-        Disturbance::LostCoordinator { broker } => &format!("Broker {broker}, its coordinator, was lost"),
-        Disturbance::Outage { lasted } => &format!("The cluster was unreachable for {}, until", duration(lasted)),
-        Disturbance::Restart => "A static member restarted",
-        Disturbance::Rebalance => "It rebalanced",
-        Disturbance::OngoingRebalance => "A rebalance began",
-    };
-    let event = format!("{what} {} ago", duration(ago));
+    let event = RecentEvent::Disturbance(disturbance);
     let found = match disturbance {
         Disturbance::Outage { .. } | Disturbance::Restart | Disturbance::Rebalance | Disturbance::OngoingRebalance => {
             advice_to_wait_after(case, event, ago, WAIT_FOR_COMMITS)
         }
         // These have made the backlog that is left.
-        _ => Found::from_cause_and_action(event, WAIT_FOR_COMMITS).about(Cause::RecentChange { ago_ms: Millis(ago) }),
+        _ => Found::from_cause_and_action(WaitCause::RecentChange { ago_ms: Millis(ago), event }, WAIT_FOR_COMMITS),
     };
     Found { cause_provenance: Some(CauseProvenance::Observed), ..found }
 }
 
-/// Creates the advice to wait after an event, which `event` describes and whose age is `ago`. If the group was already
-/// behind before it, the summary mentions the event with the next step and not as the cause.
-fn advice_to_wait_after(case: &Case<'_>, event: String, ago: Duration, action: &str) -> Found {
-    let step = format!("{action} ({})", lowercase_first_letter(&event));
-    let found = Found::from_cause_and_action(event, action).about(Cause::RecentChange { ago_ms: Millis(ago) });
+/// Creates the advice to wait after an event whose age is `ago`. If the group was already behind before it, the
+/// summary mentions the event with the next step and not as the cause.
+fn advice_to_wait_after(case: &Case<'_>, event: RecentEvent, ago: Duration, action: &str) -> Found {
+    let found = Found::from_cause_and_action(WaitCause::RecentChange { ago_ms: Millis(ago), event }, action);
     let was_behind = case.is_behind() && case.time_lag.at_least() > Some(ago + COMMIT_GRACE);
     if was_behind || case.is_incident_older_than(ago) {
-        Found { cause_summary: None, next_step: step, ..found }
+        Found { cause_in_summary: CauseInSummary::AfterStep, ..found }
     } else {
         found
     }
-}
-
-fn lowercase_first_letter(sentence: &str) -> String {
-    let mut characters = sentence.chars();
-    characters.next().into_iter().flat_map(char::to_lowercase).chain(characters).collect()
 }

@@ -6,7 +6,7 @@ use crate::assign::Assignor;
 use crate::assign::client::Client;
 use crate::diagnosis::cause::attempts::{AttemptOutcome, Timeout};
 use crate::diagnosis::cause::case::absences::{Absence, HOUR, MAX_TIME_AWAY_TO_COUNT_AS_REJOIN};
-use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::figures::{Eviction, MembershipCause, Millis, WaitCause};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
@@ -91,38 +91,42 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     // A KIP-848 member may need two polls to give up a partition, and the same timeout limits that.
     let value = timeout_with_margin(if case.kind == GroupKind::Consumer { 2 * busy } else { busy });
     let (name, batch_size) = (case.program.settings.poll_interval, case.program.settings.batch_size);
-    let who = format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&removed) - 1));
+    let (worst_name, others) = (case.short_member_name(&gone.who), count_distinct_clients(&removed) - 1);
+    let who = format!("{worst_name}{}", and_more(others));
     let less = batch_size.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
     // Batches do not grow too large for all members at the same moment, unless a burst fills them all.
     let has_input_risen = case.produce_rate_rise_event().is_some();
     let is_outage = !has_input_risen
-        && count_distinct_clients(&removed) > 1
+        && others > 0
         && removed.iter().all(|absence| absence.left_at.since(removed[0].left_at) <= QUIET_TIME_TO_END_EVICTION_SERIES)
         && case.rebalances.list.iter().any(|rebalance| {
             rebalance.emptied && removed.iter().any(|absence| absence.rebalance.began == rebalance.began)
         });
-    let evictions = |longest: Option<Duration>, limit: Option<Duration>| Cause::SlowPoll {
+    let evictions = |eviction, longest: Option<Duration>, limit: Option<Duration>| MembershipCause::SlowPoll {
         removed: removed.len(),
         longest_ms: longest.map(Millis),
         limit_ms: limit.map(Millis),
+        who: worst_name.clone(),
+        others,
+        eviction,
     };
     let found = if is_outage {
-        let why = format!("All members were blocked at once for up to {}, and were evicted", duration(busy));
+        let why = evictions(Eviction::AllAtOnce, Some(busy), None);
         Found::from_cause_and_action(why, "Check what they waited for: a database or an API")
-            .about(evictions(Some(busy), None))
     } else if let Some((raised_to, AttemptOutcome::DidNotHelp(_))) = case.last_raise_of(Timeout::PollInterval) {
-        let why = format!("{who} is still evicted, although the poll interval was raised to {}", duration(raised_to));
+        let why = evictions(Eviction::DespiteRaisedLimit, Some(busy), Some(raised_to));
         Found::from_cause_and_action(why, format!("Take a thread dump, to see whether it hangs; if not, {less}"))
-            .about(evictions(Some(busy), Some(raised_to)))
     } else if let Some(limit) = limit {
         let (to, now, took) = (duration(value), duration(limit), duration(busy));
-        let (evidence, why) = if gone.why.verdict == DepartureCause::MissedRebalance {
-            let why = format!("The broker removed {who}, which took up to {took} to rejoin; limit {now}");
-            (format!("the broker removed {who}, which took up to {took} to join a rebalance"), why)
+        let (eviction, evidence) = if gone.why.verdict == DepartureCause::MissedRebalance {
+            (
+                Eviction::MissedRebalance,
+                format!("the broker removed {who}, which took up to {took} to join a rebalance"),
+            )
         } else {
-            let why = format!("{who} probably took up to {took} between polls; limit {now}");
-            (format!("{who} probably took up to {took} between two polls"), why)
+            (Eviction::LatePoll, format!("{who} probably took up to {took} between two polls"))
         };
+        let why = evictions(eviction, Some(busy), Some(limit));
         let found = match name {
             Some(name) => Found::new(format!("Raise {name} to {to} (now {now}), or {less}: {evidence}."))
                 .with_cause_and_action_summary(why, format!("Raise {name} to {to}, or {less}"))
@@ -130,7 +134,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
             None => Found::new(format!("{}: {evidence}.", capital(&less)))
                 .with_cause_and_action_summary(why, capital(&less)),
         };
-        with_time_to_join(case, found, value).about(evictions(Some(busy), Some(limit)))
+        with_time_to_join(case, found, value)
     } else {
         // Members that go together have left once.
         let rounds = removed.chunk_by(|a, b| a.left_at == b.left_at).count();
@@ -148,7 +152,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
              look the same."
         ))
         .with_cause_and_action_summary(
-            format!("{who} left and came back {times}: slow polls or restarts"),
+            evictions(Eviction::Suspected { rounds }, None, None),
             format!("If the log shows a poll timeout, {step}"),
         );
         found.settings.extend(name.map(Setting::without_value));
@@ -157,7 +161,7 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
                 .with_appended_sentence(&format!("{read_timeout} limits a join too, so it must be longer still."))
                 .with_setting(Setting::without_value(read_timeout));
         }
-        found.about(evictions(None, None))
+        found
     };
     let mut found = found.with_names_to_shorten(client_id_and_host(gone));
     if !is_outage {
@@ -195,9 +199,8 @@ pub(in crate::diagnosis::cause) fn wait_for_long_batch(case: &Case<'_>) -> Optio
     if batch > limit || !matches!(case.judgement.verdict, Verdict::Stopped | Verdict::Stalled) {
         return None;
     }
-    let why = format!("Its batches took up to {}, and the poll interval is now {}", duration(longest), duration(limit));
-    let found = Found::from_cause_and_action(why, "Wait for the next commit: a restart would begin the batch again");
-    Some(found.about(Cause::LongBatch { longest_ms: Millis(longest), limit_ms: Millis(limit) }))
+    let why = WaitCause::LongBatch { longest_ms: Millis(longest), limit_ms: Millis(limit) };
+    Some(Found::from_cause_and_action(why, "Wait for the next commit: a restart would begin the batch again"))
 }
 
 /// Counts the different clients, by client id and host, among these absences.
@@ -270,21 +273,23 @@ pub(in crate::diagnosis::cause) fn session_timeout(case: &Case<'_>) -> Option<Fo
         None => dynamic.then(|| "This does not help a member that restarted.".to_owned()),
     };
     let lost: Vec<&Absence<'_>> = expired.iter().map(|(absence, _)| *absence).collect();
-    let who = format!("{}{}", case.short_member_name(&gone.who), and_more(count_distinct_clients(&lost) - 1));
-    let (to, now, back) = (duration(value), duration(session), duration(absence));
-    let why = format!("{who} lost the session {}, and came back within {back}", times(losses));
-    let found = Found::new(format!("Raise {name} to {to} (now {now}): {why}."))
+    let why = MembershipCause::ExpiredSessions {
+        expired: expired.len(),
+        longest_ms: Millis(absence),
+        session_ms: Millis(session),
+        who: case.short_member_name(&gone.who),
+        others: count_distinct_clients(&lost) - 1,
+        rounds: losses,
+    };
+    let (to, now) = (duration(value), duration(session));
+    let found = Found::default()
+        .with_cause_in_text(&format!("Raise {name} to {to} (now {now}): "), why.clone(), ".")
         .with_appended_sentence("If the logs show crashes or memory limits, mend those instead.")
         .with_cause_and_action_summary(why, format!("Raise {name} to {to}, unless the logs show crashes"));
     let found = caveat.iter().fold(found, |found, caveat| found.with_appended_sentence(caveat));
     let found = found
         .with_names_to_shorten(client_id_and_host(gone))
         .with_named_member((*gone.who).clone())
-        .about(Cause::ExpiredSessions {
-            expired: expired.len(),
-            longest_ms: Some(Millis(absence)),
-            session_ms: Some(Millis(session)),
-        })
         .with_supporting_fact_kind(SupportingFactKind::Rebalances);
     let mut found = with_longer_session_timeout(case, found, gone, value)?;
     found.settings.extend(instance_id.map(Setting::without_value));
@@ -302,10 +307,7 @@ pub(in crate::diagnosis::cause) fn advise_graceful_shutdown(case: &Case<'_>) -> 
         (gone.why.verdict == DepartureCause::Crashed && is_replaced).then_some(rebalance.gone.count)
     });
     let killed: Vec<usize> = killed.collect();
-    let members: usize = killed.iter().sum();
-    let why = format!(
-        "{members} members vanished without leaving as they were replaced, so the group waited for their sessions"
-    );
+    let why = MembershipCause::KilledInRollout { expired: killed.iter().sum() };
     let close = "Close the consumer when its process gets SIGTERM";
     // Before librdkafka 2.17, a cooperative member sends no LeaveGroup if it closes without partitions, or without a
     // rebalance callback (confluentinc/librdkafka#5613). No request shows a client's version.
@@ -320,11 +322,8 @@ pub(in crate::diagnosis::cause) fn advise_graceful_shutdown(case: &Case<'_>) -> 
             .with_appended_sentence(&format!("If it uses librdkafka, use 2.17 or later. {old_versions}")),
         _ => Found::from_cause_and_action(why, close),
     };
-    (killed.len() >= MIN_KILLS_TO_BLAME_ROLLOUT).then(|| {
-        found
-            .about(Cause::ExpiredSessions { expired: members, longest_ms: None, session_ms: None })
-            .with_supporting_fact_kind(SupportingFactKind::Rebalances)
-    })
+    (killed.len() >= MIN_KILLS_TO_BLAME_ROLLOUT)
+        .then(|| found.with_supporting_fact_kind(SupportingFactKind::Rebalances))
 }
 
 /// The name of the group's session timeout setting, and of the broker setting that caps it if that cap is low by
@@ -400,7 +399,8 @@ pub(in crate::diagnosis::cause) fn advise_static_membership(case: &Case<'_>) -> 
         "Give each member a {instance_id} of its own{and}: {} restarts would have caused no rebalance.",
         restarted.len()
     );
-    let found = Found::new(text).about(Cause::Restarts { restarts: restarted.len(), longest_ms: Millis(absence) });
+    let found =
+        Found::new(text).about(MembershipCause::Restarts { restarts: restarted.len(), longest_ms: Millis(absence) });
     let found = found
         .with_setting(Setting::without_value(instance_id))
         .with_supporting_fact_kind(SupportingFactKind::Rebalances);

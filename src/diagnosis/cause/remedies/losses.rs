@@ -3,13 +3,12 @@
 
 use super::reset::{WHY_NO_RESET, with_reset};
 use super::retention::may_delete_more;
-use crate::diagnosis::cause::figures::{Cause, Sum};
+use crate::diagnosis::cause::figures::{OffsetCause, Sum};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::ledger::{SkipReason, UnreadCounts, UnreadKind};
 use crate::diagnosis::evidence::{PartitionView, SkipCause};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::verdict::rules;
-use crate::model::figures::{and_more, count};
 
 const TELL_OWNERS: &str = "Tell the owners of the data: only its producers can send it again";
 
@@ -41,30 +40,6 @@ impl Skips {
     fn gone(&self) -> u64 {
         self.all.lost().saturating_sub(self.readable.skipped)
     }
-
-    fn describe(&self) -> String {
-        let gone = self.gone();
-        let condition = match self.leading_kind.skip_reason() {
-            Some(SkipReason::Leap) => "it did not just recover",
-            Some(SkipReason::OffsetReset) => "its offsets were reset",
-            Some(SkipReason::CarriedCommit) => "it kept its offset in the new log",
-            _ => "it starts at the end",
-        };
-        let readable =
-            format!("{} skipped records are still in the log", count(self.readable.lost_or_possibly_skipped()));
-        let bound = (self.readable.possibly_skipped > 0).then_some("Up to ");
-        match (self.leading_kind.is_lost(), self.readable.lost_or_possibly_skipped(), gone) {
-            (true, 0, _) if self.leading_kind == UnreadKind::CutOff => {
-                format!("A truncation of the log deleted at least {} unread records", count(gone))
-            }
-            (true, 0, _) => format!("The {} skipped records are gone from the log", count(gone)),
-            (true, _, 0) => format!("{}{readable}", bound.unwrap_or("The ")),
-            (true, ..) => format!("{}{readable}, and {} are gone", bound.unwrap_or_default(), count(gone)),
-            (false, 0, _) => format!("It may have skipped {} records that are gone", count(self.all.possibly_skipped)),
-            (false, _, 0) => format!("If {condition}, {readable}"),
-            (false, ..) => format!("{} records are gone; if {condition}, {readable}", count(gone)),
-        }
-    }
 }
 
 pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Found> {
@@ -73,7 +48,17 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
     let skips = Skips::of(case)?;
     let readable = skips.readable.lost_or_possibly_skipped();
     let offers_reset = readable > 0 && !case.may_ignore_its_commits();
-    let mut found = Found::from_cause_and_action(skips.describe(), step_after_skip(case, &skips));
+    let why = OffsetCause::SkippedRecords {
+        topic: partition.topic.clone(),
+        partition: partition.partition,
+        records: skips.all.lost_or_possibly_skipped(),
+        gone: skips.gone(),
+        readable,
+        possibly_skipped: skips.all.possibly_skipped,
+        kind: skips.leading_kind,
+        is_readable_upper_bound: skips.readable.possibly_skipped > 0,
+    };
+    let mut found = Found::from_cause_and_action(why, step_after_skip(case, &skips));
     if offers_reset {
         found = with_reset(case, found.with_appended_sentence(when_to_reset(skips.leading_kind)));
     } else if readable > 0 {
@@ -106,14 +91,7 @@ pub(in crate::diagnosis::cause) fn skipped_records(case: &Case<'_>) -> Option<Fo
         case.judgement.severity <= Severity::Warn && case.rule_behind_verdict() != Some(&rules::MAYBE_SKIPPED);
     found.is_secondary = if is_stopped { !awaits_reset } else { !is_recent_loss && has_other_trouble };
     found.is_small_doubt = skips.all.lost() == 0 && (skips.all.possibly_skipped as f64) < input_of_a_minute(case);
-    Some(found.about(Cause::SkippedRecords {
-        topic: partition.topic.clone(),
-        partition: partition.partition,
-        records: skips.all.lost_or_possibly_skipped(),
-        gone: skips.gone(),
-        readable,
-        possibly_skipped: skips.all.possibly_skipped,
-    }))
+    Some(found)
 }
 
 /// The records that arrive within a minute in the partitions that have unread ranges.
@@ -165,21 +143,17 @@ pub(in crate::diagnosis::cause) fn vanished_backlog(case: &Case<'_>) -> Option<F
     let worst = all.iter().max_by_key(|backlog| (backlog.is_topic_deleted, backlog.records))?;
     let alike = || all.iter().filter(|backlog| backlog.is_topic_deleted == worst.is_topic_deleted);
     let records: Option<u128> = alike().map(|backlog| backlog.records.map(u128::from)).sum();
-    let unread =
-        records.map_or_else(|| "unread records".to_owned(), |records| format!("{} unread records", count(records)));
-    let topics = format!("{}{}", worst.topic, and_more(alike().count() - 1));
-    let found = if worst.is_topic_deleted {
-        Found::from_cause_and_action(format!("Someone deleted the topic {topics}, with {unread}"), TELL_OWNERS)
-    } else {
-        Found::from_cause_and_action(
-            format!("Its offsets in {topics} vanished, with {unread}"),
-            "Check whether the topic still exists; if so, set the offsets before a consumer starts",
-        )
+    let why = OffsetCause::VanishedBacklog {
+        topic: worst.topic.clone(),
+        records: records.map(Sum),
+        other_topics: alike().count() - 1,
+        is_topic_deleted: worst.is_topic_deleted,
     };
-    let found = found.with_appended_sentence("If the group is retired, pass --exclude-group.");
-    Some(
-        found
-            .with_names_to_shorten([&worst.topic])
-            .about(Cause::VanishedBacklog { topic: worst.topic.clone(), records: records.map(Sum) }),
-    )
+    let action = if worst.is_topic_deleted {
+        TELL_OWNERS
+    } else {
+        "Check whether the topic still exists; if so, set the offsets before a consumer starts"
+    };
+    let found = Found::from_cause_and_action(why, action).with_names_to_shorten([&worst.topic]);
+    Some(found.with_appended_sentence("If the group is retired, pass --exclude-group."))
 }

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::MembershipCause;
 use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::forecast::MemberView;
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, IdleReason, Rebalance};
 use crate::diagnosis::tuning::MIN_COMMIT_OVERDUE_TIME;
 use crate::diagnosis::verdict::rules;
-use crate::model::figures::{and_more, capital, duration, plural};
+use crate::model::figures::{and_more, capital, plural};
 use crate::model::{GroupKind, Name};
 
 /// How often commits must move back within [`REWIND_COUNT_WINDOW`] before lagtop suspects that two applications commit
@@ -56,7 +56,7 @@ pub(in crate::diagnosis::cause) fn surplus_members(case: &Case<'_>) -> Option<Fo
     );
     let found = Found { is_secondary: case.rebalance_count_in_storm().is_some(), ..Found::new(text) }
         .with_names_to_shorten(topics.map(|topics| &topics[0]))
-        .about(Cause::SurplusMembers { surplus: Some(surplus), members: Some(members), most: Some(most) });
+        .about(MembershipCause::SurplusMembers { surplus, members, most });
     Some(
         found
             .with_setting(Setting::with_minimum_value("partitions", &members).with_current_value(Some(most)))
@@ -88,12 +88,12 @@ pub(in crate::diagnosis::cause) fn blame_rebalances_on_surplus_members(case: &Ca
     let mut gone = rebalances_in_storm_window(case).flat_map(|rebalance| &rebalance.gone.list);
     let (left, most) = (gone.clone().count(), case.owners_of_matching_partitions(|_| true).len());
     let came_back = case.member_absences.iter().filter(|absence| absence.departed_member.why.idle).count();
-    let why = format!(
-        "{left} members left within {}, and each was surplus: it had no partition",
-        duration(case.storm.window)
-    );
-    let found = Found::from_cause_and_action(why, "Stop the surplus members, or what restarts them")
-        .about(Cause::SurplusMembers { surplus: None, members: None, most: Some(most).filter(|most| *most > 0) });
+    let why = MembershipCause::SurplusMembersLeave {
+        most: Some(most).filter(|most| *most > 0),
+        left,
+        within: case.storm.window,
+    };
+    let found = Found::from_cause_and_action(why, "Stop the surplus members, or what restarts them");
     // In a rolling restart, too, members may leave while they are idle. If all are back and have partitions, none is
     // surplus.
     let away =
@@ -115,9 +115,8 @@ pub(in crate::diagnosis::cause) fn blame_rebalances_on_topic_changes(case: &Case
     let count = rebalances_in_storm_window(case)
         .filter(|rebalance| rebalance.causes.iter().any(|cause| is_of_topics(&cause.kind)))
         .count();
-    let why = format!("{count} rebalances followed a change of its topics, and no member left");
-    let found = Found::from_cause_and_action(why, "Nothing, if those changes are intended")
-        .about(Cause::NewTopics { rebalances: count });
+    let why = MembershipCause::NewTopics { rebalances: count };
+    let found = Found::from_cause_and_action(why, "Nothing, if those changes are intended");
     (2 * count > rebalances_in_storm_window(case).count()).then_some(found)
 }
 
@@ -142,7 +141,7 @@ impl Case<'_> {
 /// application may have a listener for each topic. Or commits moved back three times in 10 min, away from any
 /// rebalance.
 pub(in crate::diagnosis::cause) fn shared_group_id(case: &Case<'_>) -> Option<Found> {
-    let separating = |why| {
+    let separating = |why: MembershipCause| {
         Found::from_cause_and_action(why, "Give each application its own group id, and copy its offsets there first")
             .with_appended_sentence(&case.new_group_offsets_warning())
     };
@@ -160,12 +159,8 @@ pub(in crate::diagnosis::cause) fn shared_group_id(case: &Case<'_>) -> Option<Fo
         first.zip(other).filter(|(a, b)| leaves_partitions || hosts(*a).is_disjoint(&hosts(*b)))
     {
         let (topic, other) = (&first[0], &other[0]);
-        let why = format!("Some members subscribe to {topic}, others to {other}: probably two applications");
-        return Some(
-            separating(why)
-                .with_names_to_shorten([topic, other])
-                .about(Cause::TwoSubscriptions { topic: topic.clone(), other_topic: other.clone() }),
-        );
+        let why = MembershipCause::TwoSubscriptions { topic: topic.clone(), other_topic: other.clone() };
+        return Some(separating(why).with_names_to_shorten([topic, other]));
     }
     // A member that loses a partition may commit it late.
     let is_calm = |at| {
@@ -178,13 +173,11 @@ pub(in crate::diagnosis::cause) fn shared_group_id(case: &Case<'_>) -> Option<Fo
     let events = case.rebalances.side.iter().filter(|event| case.now.since(event.wall) <= REWIND_COUNT_WINDOW);
     let rewinds =
         events.filter(|event| matches!(event.what, GroupEventKind::CommitsBack { .. }) && is_calm(event.wall)).count();
-    let why = format!("Commits moved back {rewinds} times in {}: probably two writers", duration(REWIND_COUNT_WINDOW));
     let is_trouble = case.finding_and_worst_partition(&rules::REWOUND).is_some();
     // Two writers both advance, so their commits do not return to one offset.
     let has_one_target = case.partitions.iter().any(|partition| partition.signs.repeated_rewind().is_some());
     (rewinds >= MIN_REWINDS_TO_SUSPECT_SHARED_ID && is_trouble && !has_one_target).then(|| {
-        separating(why)
+        separating(MembershipCause::TwoWriters { rewinds, within: REWIND_COUNT_WINDOW })
             .with_appended_sentence("If there is only one application, it commits out of order.")
-            .about(Cause::TwoWriters { rewinds })
     })
 }

@@ -3,15 +3,15 @@
 
 use std::collections::BTreeSet;
 
+use crate::diagnosis::cause::figures::SpeedCause;
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::tuning::TARGET_UTILIZATION;
 use crate::model::Name;
-use crate::model::figures::plural;
 
 /// `topics` names the subscriptions concerned, `partitions` is their number of partitions, and `reason` ends the sentence.
 pub(super) fn advise_more_partitions(case: &Case<'_>, topics: &str, partitions: usize, reason: &str) -> Found {
     if case.were_partitions_added_in_vain() {
-        let why = "It is no faster with the added partitions".to_owned();
+        let why = SpeedCause::NoFasterWithMorePartitions;
         return Found::from_cause_and_action(why, "Check whether the producers use them, and what the members share");
     }
     let needed = partitions_needed(case, partitions);
@@ -19,8 +19,7 @@ pub(super) fn advise_more_partitions(case: &Case<'_>, topics: &str, partitions: 
     let step = format!("Add partitions and members{topics}{number}, or speed up the consumers: {reason}.");
     let mut found = match host_of_all_late_members(case) {
         Some((host, idle)) => {
-            let why =
-                format!("All late members run on the host {host}, and {} elsewhere are idle", plural(idle, "member"));
+            let why = SpeedCause::CrowdedHost { host: host.clone(), idle };
             let action = "If that host is the limit, run fewer members on each, so that all get partitions";
             let mut found =
                 Found::from_cause_and_action(why, action).with_appended_sentence(&format!("Otherwise: {step}"));

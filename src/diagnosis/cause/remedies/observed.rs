@@ -3,12 +3,12 @@
 
 use crate::diagnosis::cause::catalog::SHARED_BOTTLENECK;
 use crate::diagnosis::cause::disturbance::pending_disturbance;
-use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::figures::{ExternalCause, MembershipCause, Millis};
 use crate::diagnosis::cause::what_changed::{BrokerState, MAX_GROUP_RECOVERY_AFTER_OUTAGE, TimelineEventKind};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::model::GroupKind;
-use crate::model::figures::{capital, duration};
+use crate::model::figures::duration;
 
 /// Advises waiting after the cluster was unreachable. Once the members have committed again, their rates show whether
 /// the backlog needs more than time.
@@ -24,11 +24,11 @@ pub(in crate::diagnosis::cause) fn wait_after_outage(case: &Case<'_>) -> Option<
     if !outage.is_over || ago > MAX_GROUP_RECOVERY_AFTER_OUTAGE || pending_disturbance(case).is_none() {
         return None;
     }
-    let why = format!("The cluster was unreachable for {}, until {} ago", duration(outage.lasted()), duration(ago));
+    let why = ExternalCause::Outage { outage_ms: Millis(outage.lasted()), ago };
     let found =
         Found::from_cause_and_action(why, "Wait for the members to rejoin and commit, and restart none of them")
             .with_appended_sentence("The brokers' logs show whether they were down.");
-    Some(found.about(Cause::Outage { outage_ms: Millis(outage.lasted()) }).with_triggering_event(seen))
+    Some(found.with_triggering_event(seen))
 }
 
 /// The group fell behind or rebalanced within a minute of losing its coordinator, which is still away. Or its
@@ -40,8 +40,8 @@ pub(in crate::diagnosis::cause) fn broker_trouble(case: &Case<'_>) -> Option<Fou
     if !case.is_still_in_trouble() {
         return None;
     }
-    let (why, broker) =
-        (format!("{} {} ago", capital(&what.to_string()), duration(case.now.since(trouble.began))), trouble.broker);
+    let broker = trouble.broker;
+    let why = ExternalCause::BrokerTrouble { broker, event: what.clone(), ago: case.now.since(trouble.began) };
     let found = match trouble.state {
         BrokerState::Lost => Found::from_cause_and_action(
             why,
@@ -53,7 +53,7 @@ pub(in crate::diagnosis::cause) fn broker_trouble(case: &Case<'_>) -> Option<Fou
                 .with_alternative_cause(&SHARED_BOTTLENECK)
         }
     };
-    Some(found.about(Cause::BrokerTrouble { broker }).with_triggering_event(seen))
+    Some(found.with_triggering_event(seen))
 }
 
 /// The coordinator waits for every member to join again, and a member does that only when it polls. No API shows which
@@ -65,11 +65,11 @@ pub(in crate::diagnosis::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<
     if case.kind != GroupKind::Classic || case.judgement.severity > Severity::Warn {
         return None;
     }
+    let why = MembershipCause::BlockedRebalance { lasting_ms: Millis(*lasting), event: what.clone() };
     let batch = (0..case.members.len()).filter_map(|member| case.batch_time(member)).max();
     if let Some(batch) = batch.filter(|batch| batch > lasting) {
         let action = format!("Wait: members rejoin after their batch, which can take {}", duration(batch));
-        let found = Found::from_cause_and_action(capital(&what.to_string()), action);
-        return Some(found.about(Cause::BlockedRebalance { lasting_ms: Millis(*lasting) }).with_triggering_event(seen));
+        return Some(Found::from_cause_and_action(why, action).with_triggering_event(seen));
     }
     // A static member keeps its place until its session ends, even if its process is gone for good.
     let (action, explanations) = if case.members.iter().any(|member| member.instance_id.is_some()) {
@@ -83,11 +83,11 @@ pub(in crate::diagnosis::cause) fn blocked_rebalance(case: &Case<'_>) -> Option<
             "Such a member hangs or is in a long batch. If there is none, one is gone.",
         )
     };
-    let mut found = Found::from_cause_and_action(capital(&what.to_string()), action)
+    let mut found = Found::from_cause_and_action(why, action)
         .with_appended_sentence(explanations)
         .with_appended_sentence("Restarting the others does not help.");
     if let Some(limit) = case.rebalance_timeout().filter(|limit| limit > lasting) {
         found = found.with_appended_sentence(&format!("Each round waits for up to {}.", duration(limit)));
     }
-    Some(found.about(Cause::BlockedRebalance { lasting_ms: Millis(*lasting) }).with_triggering_event(seen))
+    Some(found.with_triggering_event(seen))
 }

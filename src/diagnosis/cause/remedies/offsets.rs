@@ -11,7 +11,7 @@ use crate::diagnosis::cause::catalog::{
     COSTLY_RECORDS, PARTITION_LEFT_BEHIND, RESTARTS, SHARED_GROUP_ID, SILENT_MEMBERS, STUCK_RECORD,
 };
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
-use crate::diagnosis::cause::figures::{Cause, Sum};
+use crate::diagnosis::cause::figures::{OffsetCause, PartitionName, StopCause, StuckSign, Sum};
 use crate::diagnosis::cause::symptoms::stop::{StuckCommit, still_stuck_partition};
 use crate::diagnosis::cause::{Answer, Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
@@ -20,7 +20,7 @@ use crate::diagnosis::rebalances::{Change, DepartureCause, RhythmKind};
 use crate::diagnosis::tuning::{MIN_CRASH_LOOP_OWNERS, PATIENCE};
 use crate::diagnosis::verdict::rules;
 use crate::model::Name;
-use crate::model::figures::{and_more, capital, count, duration};
+use crate::model::figures::{and_more, count, duration};
 
 /// How long a new group may take for its first commit.
 const FIRST_COMMIT_GRACE: Duration = Duration::from_secs(180);
@@ -61,19 +61,20 @@ fn advise_on_stuck_commit(case: &Case<'_>) -> Option<Found> {
     let has_crashed = *rule == rules::CRASH_LOOP;
     let (name, offset, label) = (partition.name(), partition.commit?, case.member_name(partition.owner));
     let log = case.where_to_check_status_or("the consumer's log");
-    let who = if has_crashed { "every owner stops at".to_owned() } else { format!("{label} does not get past") };
-    let why = format!("{} offset {offset} of {name}", if has_crashed { capital(&who) } else { who.clone() });
+    let stuck = |sign| StopCause::stuck_commit(partition, offset, Some(count), sign);
+    let (sign, who) = if has_crashed {
+        (StuckSign::EveryOwnerStops, "every owner stops at".to_owned())
+    } else {
+        (StuckSign::OwnerStops(label.clone()), format!("{label} does not get past"))
+    };
     let found = Found::new(format!("Check {log}: {who} offset {offset} of {name}."));
-    let found = found.with_cause_and_action_summary(why, format!("Search {log} for offset {offset}"));
-    let found = found.with_names_to_shorten([&partition.topic, &label]).about(Cause::stuck_commit(
-        partition,
-        offset,
-        Some(count),
-    ));
+    let found = found.with_cause_and_action_summary(stuck(sign), format!("Search {log} for offset {offset}"));
+    let found = found.with_names_to_shorten([&partition.topic, &label]);
     let found = found.with_check_command(case.kafka_tools().and_then(|tools| tools.read_record(partition.at(offset))));
-    if !has_crashed && let Some((why, action)) = cause_other_than_bad_record(case, partition) {
-        let text = format!("{why}. {action}. Otherwise search {log} for offset {offset}.");
-        return Some(Found { full_text: text, ..found }.with_cause_and_action_summary(why, action));
+    if !has_crashed && let Some((sign, action)) = cause_other_than_bad_record(case, partition) {
+        let other = Found::from_cause_and_action(stuck(sign), action)
+            .with_appended_sentence(&format!("Otherwise search {log} for offset {offset}."));
+        return Some(Found { names_to_shorten: found.names_to_shorten, check_command: found.check_command, ..other });
     }
     // Only an owner that still commits shows that it does not hang.
     let commits = |other: &PartitionView| {
@@ -125,28 +126,26 @@ fn advise_on_stuck_commit(case: &Case<'_>) -> Option<Found> {
     Some(found.with_command(case.group_commands().and_then(|group| group.reset_to_offset(partition.at(next)))))
 }
 
-/// Returns a sentence about the cause and one about the next step, if something other than a bad record may have
-/// stopped this partition: a standalone consumer that is gone, or a sink that is buffering. An offset reset is unsafe
-/// then.
-fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Option<(String, String)> {
-    let name = stopped.name();
+/// The sign and the next step, if something other than a bad record may have stopped this partition: a standalone
+/// consumer that is gone, or a sink that is buffering. An offset reset is unsafe then.
+fn cause_other_than_bad_record(case: &Case<'_>, stopped: &PartitionView) -> Option<(StuckSign, String)> {
     // A process that repeats its commit is running.
     if case.simple && case.members.is_empty() && !stopped.signs.repeats {
-        let why = format!("{name} has stopped while others go on, and its consumer assigns itself");
-        return Some((why, format!("Check that the process that reads {name} is running")));
+        return Some((
+            StuckSign::SelfAssigned,
+            format!("Check that the process that reads {} is running", stopped.name()),
+        ));
     }
     if stopped.owner.is_some_and(|owner| case.member_progress(owner).commits_rarely_at_log_end)
         && !case.program.buffers_before_commit
     {
-        let why = format!("{name} stands still, but its owner commits rarely, and then up to the end of the log");
-        return Some((why, "Check whether it commits only some records, or is stuck at one".to_owned()));
+        let action = "Check whether it commits only some records, or is stuck at one";
+        return Some((StuckSign::OwnerCommitsRarely, action.to_owned()));
     }
     let input = stopped.produce_rate()?;
     let is_quiet = case.partitions.iter().any(|other| other.produce_rate() > Some(2.0 * input));
-    (case.program.buffers_before_commit && is_quiet).then(|| {
-        let why = format!("{name} gets few records, so the sink may still be buffering them");
-        (why, "Check the connector's flush size, and let it rotate by time or raise the group's time-lag".to_owned())
-    })
+    let action = "Check the connector's flush size, and let it rotate by time or raise the group's time-lag";
+    (case.program.buffers_before_commit && is_quiet).then(|| (StuckSign::SinkMayBuffer, action.to_owned()))
 }
 
 /// Reports a committed offset that several new owners in a row have not moved, even if the commit is not overdue yet.
@@ -163,7 +162,8 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
     {
         return None;
     }
-    let why = format!("{} new owners have not moved {} past offset {}", row.signs.new_owners, row.name(), row.commit?);
+    let owners = row.signs.new_owners.into();
+    let why = StopCause::StuckAcrossOwners { partition: PartitionName::of(row), offset: row.commit?, owners };
     let action = "Read the logs of the members that left: they fail at a record, or are restarted";
     Some(
         Found::from_cause_and_action(why, action)
@@ -175,13 +175,14 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
 /// A stuck record is only suspected, so no reset is offered.
 pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>, partition: &PartitionView) -> Option<Answer> {
     let offset = partition.commit?;
-    let name = partition.name();
-    let stop = if partition.signs.silent > case.thresholds.time_lag {
-        format!("has not moved for {}", duration(partition.signs.silent))
+    let sign = if partition.signs.silent > case.thresholds.time_lag {
+        StuckSign::Unmoved(partition.signs.silent)
+    } else if partition.time_lag.is_measured() {
+        StuckSign::OldRecord(partition.time_lag)
     } else {
-        format!("stands still at a record that has waited {}", partition.time_lag.lasting()?)
+        return None;
     };
-    let why = format!("{name} {stop}, while its owner keeps up elsewhere");
+    let why = StopCause::stuck_commit(partition, offset, None, sign);
     let action = format!(
         "Search {} for offset {offset}: a record is stuck, or the records are slow",
         case.where_to_check_status_or("its log")
@@ -189,7 +190,7 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>, partit
     let found = Found::from_cause_and_action(why, action)
         .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
         .with_names_to_shorten([&partition.topic]);
-    Some((&PARTITION_LEFT_BEHIND, found.about(Cause::stuck_commit(partition, offset, None))))
+    Some((&PARTITION_LEFT_BEHIND, found))
 }
 
 /// A commit that keeps returning to one offset. Its jumps in between spoil the member's speed, so this must come before
@@ -197,7 +198,7 @@ pub(in crate::diagnosis::cause) fn partition_left_behind(case: &Case<'_>, partit
 pub(in crate::diagnosis::cause) fn commit_keeps_returning(case: &Case<'_>) -> Option<Found> {
     let (partition, rewind) = case.partitions.iter().find_map(|it| Some((it, it.signs.repeated_rewind()?)))?;
     let (offset, log) = (rewind.to, case.where_to_check_status_or("the consumer's log"));
-    let why = format!("The commit of {} keeps returning to offset {offset}", partition.name());
+    let why = StopCause::stuck_commit(partition, offset, None, StuckSign::KeepsReturning);
     let action = format!("Search {log} for offset {offset}: it probably seeks back to a failing record");
     let found = Found::from_cause_and_action(why, action)
         .with_appended_sentence(&format!(
@@ -206,18 +207,20 @@ pub(in crate::diagnosis::cause) fn commit_keeps_returning(case: &Case<'_>) -> Op
         ))
         .with_cause_and_alternative(&STUCK_RECORD, &SHARED_GROUP_ID)
         .with_names_to_shorten([&partition.topic]);
-    Some(found.about(Cause::stuck_commit(partition, offset, None)))
+    Some(found)
 }
 
 pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Option<Found> {
     let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
     let retained = retained_record_count(partition)?;
-    let (name, past_end) = (partition.name(), Cause::PastEnd { partitions: finding.count, held: Sum(retained) });
-    if case.log_after_commit(partition).is_some() && !case.may_ignore_its_commits() {
-        let why = format!("The log of {name} was truncated or recreated, and the commit belongs to the old one");
+    let is_log_replaced = case.log_after_commit(partition).is_some() && !case.may_ignore_its_commits();
+    let name = PartitionName::of(partition);
+    let why =
+        OffsetCause::PastEnd { partitions: finding.count, held: Sum(retained), worst: name.clone(), is_log_replaced };
+    if is_log_replaced {
         let found =
             Found::from_cause_and_action(why, "Reset the offsets to the first new record, while the group is stopped");
-        return Some(with_reset(case, found.with_names_to_shorten([&partition.topic]).about(past_end)));
+        return Some(with_reset(case, found.with_names_to_shorten([&partition.topic])));
     }
     let text = match retained {
         0 => format!("Reset the offset of {name}: its log is empty, so nothing is lost."),
@@ -226,10 +229,7 @@ pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Optio
             count(retained)
         ),
     };
-    let why = format!("The log of {name} was recreated or truncated, or the commit was meant for another log");
-    let found = Found { cause_summary: Some(why), ..Found::new(text) }
-        .with_names_to_shorten([&partition.topic])
-        .about(past_end);
+    let found = Found::new(text).with_why(why).with_names_to_shorten([&partition.topic]);
     let start = partition.at(partition.start?);
     let found = found.with_command(case.group_commands().and_then(|group| group.reset_to_earliest(&[start])));
     Some(found.with_setting(Setting::without_value(case.program.settings.offset_reset)))
@@ -257,11 +257,8 @@ pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Fo
     let (finding, _) = case.finding_and_worst_partition(&rules::COMMITS_NOTHING)?;
     // kafka-console-consumer.sh turns auto-commit off when it makes up the group id.
     if case.id.raw().starts_with("console-consumer-") {
-        let why = "A console consumer commits nothing by default, so its lag cannot be known";
-        return Some(
-            Found::from_cause_and_action(why.to_owned(), "Start it with --group NAME to see its lag")
-                .about(Cause::NoCommit { partitions: finding.count, held: None }),
-        );
+        let why = OffsetCause::ConsoleConsumer { partitions: finding.count };
+        return Some(Found::from_cause_and_action(why, "Start it with --group NAME to see its lag"));
     }
     let written: f64 = case.partitions.iter().filter_map(PartitionView::produce_rate).sum();
     if case.members.is_empty() || is_new_group(case) || written <= 0.0 {
@@ -271,7 +268,7 @@ pub(in crate::diagnosis::cause) fn commits_nothing(case: &Case<'_>) -> Option<Fo
     let check = auto_commit.unwrap_or("how the application commits");
     let mut found = Found::new(format!("Check {check}: no member commits, so the group's progress is unknown."));
     found.settings.extend(auto_commit.map(|name| Setting::with_exact_value(name, &true)));
-    Some(found.about(Cause::NoCommit { partitions: finding.count, held: None }))
+    Some(found.about(OffsetCause::NoCommit { partitions: finding.count, held: None }))
 }
 
 /// Some partitions with records and an owner have no commit, although lagtop has known the group for 3 min.
@@ -300,7 +297,7 @@ pub(in crate::diagnosis::cause) fn partitions_without_commit(case: &Case<'_>) ->
     );
     let found = Found::new(text)
         .with_names_to_shorten([&first.topic])
-        .about(Cause::NoCommit { partitions: waiting.len(), held: Some(Sum(records)) });
+        .about(OffsetCause::NoCommit { partitions: waiting.len(), held: Some(Sum(records)) });
     Some(found.with_setting(Setting::without_value(reset)))
 }
 
@@ -316,7 +313,7 @@ pub(in crate::diagnosis::cause) fn abandoned_topic(case: &Case<'_>) -> Option<Fo
     Some(
         found
             .with_names_to_shorten([topic])
-            .about(Cause::AbandonedTopic { partitions: finding.count, records: Sum(unread) })
+            .about(OffsetCause::AbandonedTopic { partitions: finding.count, records: Sum(unread) })
             .with_command(command),
     )
 }

@@ -6,17 +6,17 @@ use super::own_limit::partition_at_its_throughput_limit;
 use super::partitions::hot_partition;
 use super::slowness::EARLIER_OWNERS_HINT;
 use super::unexplained::ask_for_auto_offset_reset_value;
-use crate::diagnosis::cause::case::speed::{RateChange, SpeedSource, is_overloaded};
+use crate::diagnosis::cause::case::speed::{SpeedSource, is_overloaded};
 use crate::diagnosis::cause::catalog::{
     HOT_PARTITION, MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG, SLOW_DEPLOYMENT, SLOW_MEMBER,
     SMALL_TOPICS_LEAVE_MEMBERS_IDLE, WHERE_TO_LOOK,
 };
+use crate::diagnosis::cause::figures::SpeedCause;
 use crate::diagnosis::cause::symptoms::BacklogScope;
 use crate::diagnosis::cause::symptoms::doubt::{Doubt, is_earlier_speed_unseen};
-use crate::diagnosis::cause::{Answer, Case, CauseProvenance, CheckBeforeCure, Found};
+use crate::diagnosis::cause::{Answer, Case, CauseInSummary, CauseProvenance, CheckBeforeCure, Found};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::Change;
-use crate::model::figures::{duration, rate};
 
 pub(in crate::diagnosis::cause) fn cure(case: &Case<'_>, scope: BacklogScope) -> Option<Answer> {
     let (remedy, found) = cheapest_cure(case, scope)?;
@@ -70,34 +70,30 @@ pub(in crate::diagnosis::cause) fn check_before_cure(
     let (time_per_record, surroundings) =
         ("Check whether a record takes longer than before", "Check the database, deployments and lost members");
     let check = match *doubt {
-        Doubt::Fall(RateChange { before, now }, SpeedSource::KeptUp) => {
-            let why = format!("Members that are behind read {}, and have kept up with {}", rate(now), rate(before));
-            Found::from_cause_and_action(why, time_per_record)
+        Doubt::Fall(fall, source @ SpeedSource::KeptUp) => {
+            Found::from_cause_and_action(SpeedCause::SlightFall { fall, source }, time_per_record)
         }
-        Doubt::Fall(RateChange { before, now }, SpeedSource::Timestamps | SpeedSource::Presumed) => {
-            let why = format!(
-                "Late members read {}, and their partitions were probably once read at {}",
-                rate(now),
-                rate(before)
-            );
-            Found::from_cause_and_action(why, surroundings).with_appended_sentence(EARLIER_OWNERS_HINT)
+        Doubt::Fall(fall, source @ (SpeedSource::Timestamps | SpeedSource::Presumed)) => {
+            Found::from_cause_and_action(SpeedCause::SlightFall { fall, source }, surroundings)
+                .with_appended_sentence(EARLIER_OWNERS_HINT)
         }
         Doubt::Deployment(ref change) => {
-            let load =
-                if case.produce_rate_rise_event().is_some() { "Its input rose" } else { "More arrives than it reads" };
-            let also = if change.is_deployment() { "it was also deployed" } else { "members also left and joined" };
-            let why = format!("{load}, but {also} {} ago", duration(case.now.since(change.ended)));
+            let why = SpeedCause::OverloadAfterChange {
+                is_deployment: change.is_deployment(),
+                ago: case.now.since(change.ended),
+                has_input_risen: case.produce_rate_rise_event().is_some(),
+            };
             Found::from_cause_and_action(why, time_per_record)
         }
         Doubt::FasterPeer { late, peer } => {
-            let why = format!("Late members read {}, and another keeps up with {}", rate(late), rate(peer));
-            Found::from_cause_and_action(why, "Check whether the late members are slow, or their records cost more")
+            let action = "Check whether the late members are slow, or their records cost more";
+            Found::from_cause_and_action(SpeedCause::FasterPeer { late, peer }, action)
         }
         // Without a sentence of its own, the summary gives the measured rates.
-        Doubt::NoRise | Doubt::UnknownPast => {
-            let unknown = "lagtop saw no clear rise in input, and does not know the members' usual speed".to_owned();
-            Found { cause_summary: None, ..Found::from_cause_and_action(unknown, surroundings) }
-        }
+        Doubt::NoRise | Doubt::UnknownPast => Found {
+            cause_in_summary: CauseInSummary::Nowhere,
+            ..Found::from_cause_and_action(SpeedCause::UnknownUsualSpeed, surroundings)
+        },
     };
     let check = case.with_quota_hint(check);
     let suspect = match doubt {
@@ -110,7 +106,7 @@ pub(in crate::diagnosis::cause) fn check_before_cure(
         return Some((&WHERE_TO_LOOK, check.with_cause_and_alternative(suspect, &MORE_MEMBERS)));
     };
     let check = check
-        .with_appended_sentence(&format!("If the members are as fast as usual: {}", cure.full_text))
+        .with_quoted_text("If the members are as fast as usual:", cure.full_text)
         .with_cause_and_alternative(suspect, remedy);
     // The forecasts rest on the present speeds, so the cure's option stays marked and its plan stays on the screen.
     let found = Found {
@@ -127,8 +123,8 @@ pub(in crate::diagnosis::cause) fn check_before_cure(
 }
 
 pub(in crate::diagnosis::cause) fn restore_lost_members(case: &Case<'_>, loss: &Change) -> Answer {
-    let (before, ago) = (loss.members.0, duration(case.now.since(loss.ended)));
-    let why = format!("{before} members became {} after a change {ago} ago", case.members.len());
+    let before = loss.members.0;
+    let why = SpeedCause::LostMembers { before, now: case.members.len(), ago: case.now.since(loss.ended) };
     let where_to_check = case.where_to_check_status_or("their logs");
     let found = Found::from_cause_and_action(
         why,
@@ -137,8 +133,9 @@ pub(in crate::diagnosis::cause) fn restore_lost_members(case: &Case<'_>, loss: &
     let found = found.with_triggering_event(case.member_loss_event());
     let found = Found { cause_provenance: Some(CauseProvenance::Observed), ..found };
     let mut found = match more_members(case) {
-        Some(Found { full_text: text, step, alternative, .. }) => Found { step, alternative, ..found }
-            .with_appended_sentence(&format!("If they were stopped on purpose: {text}")),
+        Some(Found { full_text, step, alternative, .. }) => {
+            Found { step, alternative, ..found }.with_quoted_text("If they were stopped on purpose:", full_text)
+        }
         None => found,
     };
     found.step.scale_out.members.get_or_insert(case.members.len());

@@ -3,13 +3,13 @@
 
 use crate::diagnosis::cause::case::speed::is_overloaded;
 use crate::diagnosis::cause::catalog::{MORE_MEMBERS, SHARED_BOTTLENECK, SKEWED_LAG};
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::{PartitionLimit, SpeedCause};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::drain_time::Demand;
 use crate::diagnosis::forecast::partition_limits::PartitionSpeedLimit;
 use crate::diagnosis::plan::PlannedChange;
 use crate::diagnosis::tuning::TARGET_UTILIZATION;
-use crate::model::figures::{plural, rate};
+use crate::model::figures::plural;
 
 pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case<'_>) -> Option<Found> {
     // An option that cures other partitions is the first step, and names this one as what remains.
@@ -29,13 +29,17 @@ pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case
     let limit = held.limits.iter().filter(stays_late).max_by_key(|limit| backlog(limit))?;
     let (topic, number) = (&basis.input.topics.get(limit.partition.topic as usize)?.name, limit.partition.partition);
     let (input, speed) = (input(limit), limit.per_second);
-    let evidence = if case.program.reads_partitions_in_parallel() {
-        "sarama runs one handler for each partition"
-    } else {
-        "it got no faster when it lost its neighbours"
-    };
-    let why = format!("{topic}-{number} receives {} and is read at {}: {evidence}", rate(input), rate(speed));
     let spread = ((input / (speed * TARGET_UTILIZATION)).ceil() as usize).max(2);
+    let has_own_handler = case.program.reads_partitions_in_parallel();
+    let why = SpeedCause::HotPartition {
+        topic: topic.clone(),
+        partition: number.try_into().ok()?,
+        share_of_lag: backlog(limit) as f64 / case.totals.lag.max(1) as f64,
+        written: input,
+        capacity: speed,
+        spread_over: spread,
+        limit: if has_own_handler { PartitionLimit::OwnHandler } else { PartitionLimit::NoFasterAlone },
+    };
     let found = if let Some(change) = held.fix_if_partitions_are_unlimited(basis) {
         // Only the application's code tells the two cases apart, and new keys cannot be undone.
         let (step, remedy) = match change {
@@ -56,14 +60,5 @@ pub(in crate::diagnosis::cause) fn partition_at_its_throughput_limit(case: &Case
     };
     let found =
         found.with_appended_sentence("A handler can also process records concurrently, if their order allows it.");
-    let share = backlog(limit) as f64 / case.totals.lag.max(1) as f64;
-    let found = found.with_names_to_shorten([topic]).with_triggering_event(case.produce_rate_rise_event());
-    Some(found.about(Cause::HotPartition {
-        topic: topic.clone(),
-        partition: number.try_into().ok()?,
-        share_of_lag: share,
-        written: input,
-        capacity: speed,
-        spread_over: spread,
-    }))
+    Some(found.with_names_to_shorten([topic]).with_triggering_event(case.produce_rate_rise_event()))
 }

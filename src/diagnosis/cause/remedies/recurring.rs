@@ -4,36 +4,37 @@ use super::departures::{advise_static_membership, session_timeout};
 use super::offsets::commit_stuck_across_owners;
 use crate::diagnosis::cause::attempts::{AttemptOutcome, Timeout};
 use crate::diagnosis::cause::case::absences::step_for_short_lived_members;
-use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::figures::{MembershipCause, Millis, RoundEffect};
 use crate::diagnosis::cause::what_changed::TimelineEventKind;
 use crate::diagnosis::cause::{Case, Found, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{DepartureCause, Rhythm, RhythmKind};
 use crate::diagnosis::tuning::DEFAULT_COMMIT_INTERVAL;
-use crate::model::figures::{capital, duration};
-use crate::model::{GroupKind, Tense};
+use crate::model::GroupKind;
+use crate::model::figures::duration;
 
 /// Why the group rebalances, and what each round costs.
 fn with_rhythm(case: &Case<'_>, rhythm: &Rhythm, swing: Option<(usize, usize)>, action: String) -> Found {
-    let mut why = rhythm.describe(Tense::Present, &|who| case.short_member_name(who).to_string());
-    if !matches!(rhythm.kind, RhythmKind::Loop { others: 0, .. }) {
-        why = capital(&why);
-    }
-    // A shorter one is within the error of the polls. KIP-848 members go on reading.
-    if rhythm.pause >= DEFAULT_COMMIT_INTERVAL {
-        let effect = if case.kind == GroupKind::Classic { "stands still" } else { "rebalances" };
-        why = format!("{why}. Each time, the group {effect} for {}", duration(rhythm.pause));
-    }
+    let who = match &rhythm.kind {
+        RhythmKind::Loop { who, .. } => Some(case.short_member_name(who)),
+        RhythmKind::Scaling { .. } => None,
+    };
+    // KIP-848 members go on reading.
+    let effect = if case.kind == GroupKind::Classic { RoundEffect::StandsStill } else { RoundEffect::GoesOnReading };
     let (fewest, most) = swing.unzip();
+    let why = MembershipCause::Recurrence {
+        rounds: rhythm.rounds,
+        period_ms: Millis(rhythm.period),
+        pause_ms: Millis(rhythm.pause),
+        fewest,
+        most,
+        rhythm: rhythm.clone(),
+        who,
+        // A shorter pause is within the error of the polls.
+        effect: (rhythm.pause >= DEFAULT_COMMIT_INTERVAL).then_some(effect),
+    };
     Found::from_cause_and_action(why, action)
-        .about(Cause::Recurrence {
-            rounds: rhythm.rounds,
-            period_ms: Millis(rhythm.period),
-            pause_ms: Millis(rhythm.pause),
-            fewest,
-            most,
-        })
         .with_supporting_fact_kind(SupportingFactKind::Rebalances)
         .with_triggering_event(
             case.latest_possible_cause_event(|kind| matches!(kind, TimelineEventKind::Recurrence(_))),
@@ -88,8 +89,7 @@ pub(in crate::diagnosis::cause) fn crash_loop(case: &Case<'_>) -> Option<Found> 
         found = found.with_appended_sentence(&format!("If it only freezes: {}.", advice.next_step));
     }
     if let Some(stuck) = commit_stuck_across_owners(case).filter(|_| !do_all_partitions_wait(case)) {
-        let record = stuck.cause_summary.unwrap_or_default();
-        found = found.with_appended_sentence(&format!("{record}, so it may fail at that record."));
+        found = found.with_cause_in_text(" ", stuck.cause, ", so it may fail at that record.");
         (found.likelier_cause, found.alternative) = (stuck.likelier_cause, stuck.alternative);
     }
     Some(found.with_names_to_shorten([&name]))

@@ -3,14 +3,13 @@
 use std::time::Duration;
 
 use crate::diagnosis::cause::catalog::STUCK_RECORD;
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::{MembershipCause, PartitionName, RestoreSign, WaitCause};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{GroupEventKind, IdleReason};
 use crate::diagnosis::tuning::{COMMIT_GRACE, MIN_COMMIT_OVERDUE_TIME, MIN_CRASH_LOOP_OWNERS};
 use crate::diagnosis::verdict::rules;
 use crate::model::GroupKind;
-use crate::model::figures::{and_more, duration};
 
 /// How often a static member must be replaced before lagtop suspects a shared instance id. A rollout and its rollback
 /// replace a member only twice.
@@ -37,12 +36,8 @@ pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Op
         .filter(|partition| partition.owner.is_some() && partition.least_record_age() > case.thresholds.time_lag);
     let waiting: Vec<_> =
         late.filter(|partition| (1..MIN_CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
-    let why = if let Some(first) = waiting.first() {
-        format!(
-            "It may be restoring its state: a new member has not committed {}{}",
-            first.name(),
-            and_more(waiting.len() - 1)
-        )
+    let sign = if let Some(first) = waiting.first() {
+        RestoreSign::NoCommit(PartitionName::of(first))
     } else {
         // The classic protocol does not show warm-up tasks, only a new member that got nothing.
         let warming = case.members.iter().find(|member| match member.idle {
@@ -53,20 +48,16 @@ pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Op
         if !case.is_behind() {
             return None;
         }
-        format!("{} may be warming up: it has no active task yet", warming?.name())
+        RestoreSign::NoActiveTask(warming?.name())
     };
     let found = Found::from_cause_and_action(
-        why,
+        WaitCause::Restoring { partitions: waiting.len(), sign },
         "Search its log for \"Restoration in progress\", and wait: a restart can begin that again",
     );
     let found = found
         .with_appended_sentence("If nothing is being restored, search the log for an error.")
         .with_alternative_cause(&STUCK_RECORD);
-    Some(
-        found
-            .with_names_to_shorten(waiting.first().map(|partition| &partition.topic))
-            .about(Cause::Restoring { partitions: waiting.len() }),
-    )
+    Some(found.with_names_to_shorten(waiting.first().map(|partition| &partition.topic)))
 }
 
 /// One static member was replaced four times in 15 min, and is still being replaced. The remedy does not apply if a
@@ -88,7 +79,7 @@ pub(in crate::diagnosis::cause) fn shared_instance_id(case: &Case<'_>) -> Option
     }
     // The group has static members, even if the program offers no way to give each its own id.
     let setting = case.program.settings.instance_id.unwrap_or("group.instance.id");
-    let why = format!("Probably a shared instance id: {id} was replaced {} times in {}", times.len(), duration(first));
+    let why = MembershipCause::SharedInstanceId { instance_id: id.clone(), restarts: times.len(), within: first };
     let found = Found::from_cause_and_action(
         why,
         format!("Search the logs for \"fenced\", and give each process its own {setting}"),
@@ -96,9 +87,5 @@ pub(in crate::diagnosis::cause) fn shared_instance_id(case: &Case<'_>) -> Option
     let found = found
         .with_appended_sentence("If no member was fenced, one process keeps crashing.")
         .with_names_to_shorten([id]);
-    Some(
-        found
-            .about(Cause::SharedInstanceId { instance_id: id.clone(), restarts: times.len() })
-            .with_setting(Setting::without_value(setting)),
-    )
+    Some(found.with_setting(Setting::without_value(setting)))
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::offsets::retained_record_count;
 use super::reset::{WHY_NO_RESET, with_reset};
-use crate::diagnosis::cause::figures::{Cause, Millis, RetentionLoss, Sum};
+use crate::diagnosis::cause::figures::{Cause, Millis, OffsetCause, RetentionLoss, Sum};
 use crate::diagnosis::cause::setting::timeout_with_margin;
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::evidence::logs::LogStartTrend;
@@ -32,12 +32,6 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
         return if case.is_watched_long_enough { raise } else { None };
     }
     let (first, setting) = (expired.first()?, case.program.settings.offset_reset);
-    let gone = match case.totals.lost {
-        1 => "1 offset is gone".to_owned(),
-        lost => format!("{} records are gone", count(lost)),
-    };
-    let condition = if case.given_offset_reset().is_some() { "" } else { "if it starts at the end, " };
-    let why = format!("{gone}, and {condition}it also skips the {} that are still in the log", count(readable));
     let step = if case.may_ignore_its_commits() {
         "check where it would go on before it starts"
     } else if case.members.is_empty() {
@@ -50,18 +44,20 @@ pub(in crate::diagnosis::cause) fn retention(case: &Case<'_>) -> Option<Found> {
         let action = format!("{}, then {step}", step_to_keep_records(&retention_settings_to_raise(case, first)));
         Found { cause: raise.cause, settings: raise.settings, ..Found::new(format!("{action}.")) }
     } else {
-        Found::new(format!("{}.", capital(step))).about(Cause::Retention(loss_in(first)))
+        Found::new(format!("{}.", capital(step))).about(OffsetCause::Retention(loss_in(first)))
     };
-    if let Cause::Retention(loss) = &mut found.cause {
+    if let Cause::Offset(OffsetCause::Retention(loss)) = &mut found.cause {
         (loss.gone, loss.readable) = (Some(Sum(case.totals.lost)), Some(Sum(readable)));
+        loss.is_start_known = case.given_offset_reset().is_some();
     }
-    let found = found.with_appended_sentence(&format!("{why}.")).with_setting(Setting::without_value(setting));
-    let found = if case.may_ignore_its_commits() {
+    let why = found.cause.clone();
+    let found =
+        found.with_cause_in_text(" ", why.clone(), ".").with_why(why).with_setting(Setting::without_value(setting));
+    Some(if case.may_ignore_its_commits() {
         found.with_appended_sentence(WHY_NO_RESET)
     } else {
         with_reset(case, found)
-    };
-    Some(Found { cause_summary: Some(why), ..found })
+    })
 }
 
 fn loss_in(row: &PartitionView) -> RetentionLoss {
@@ -73,6 +69,7 @@ fn loss_in(row: &PartitionView) -> RetentionLoss {
         time_to_loss_ms: None,
         gone: None,
         readable: None,
+        is_start_known: false,
     }
 }
 
@@ -142,7 +139,7 @@ fn raise_retention(case: &Case<'_>) -> Option<Found> {
     } else {
         found
     };
-    let found = found.with_names_to_shorten([&partition.topic]).about(Cause::Retention(RetentionLoss {
+    let found = found.with_names_to_shorten([&partition.topic]).about(OffsetCause::Retention(RetentionLoss {
         consumed: Some(consumed),
         needed,
         time_to_loss_ms: time.map(Millis),

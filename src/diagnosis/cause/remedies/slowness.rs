@@ -10,36 +10,43 @@ use crate::diagnosis::cause::case::speed::{RateChange, SpeedSource, lacks_capaci
 use crate::diagnosis::cause::catalog::{
     COSTLY_RECORDS, HOT_PARTITION, MORE_MEMBERS, SHARED_BOTTLENECK, SLOW_DEPLOYMENT, SLOW_MEMBER, WHERE_TO_LOOK,
 };
-use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::figures::{Millis, PeerComparison, SharedSlowdown, SpeedCause};
 use crate::diagnosis::cause::symptoms::shift::Slowdown;
 use crate::diagnosis::cause::{Answer, Case, CheckBeforeCure, Found, Remedy, Setting};
 use crate::diagnosis::evidence::Drain;
 use crate::diagnosis::plan::{self, SlowMember};
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{MIN_MEASURABLE_MEMBER_GROWTH, MIN_SCALING_EFFICIENCY, RATE_RISE_FACTOR};
-use crate::model::figures::{and_more, capital, duration, rate};
+use crate::model::figures::and_more;
 
 /// Timestamps show how fast a partition was read before lagtop started, but not who read it.
 pub(super) const EARLIER_OWNERS_HINT: &str =
     "Or its partitions had other owners then, and a rebalance has put busy ones together.";
 
-fn describe_rate_drop(RateChange { before, now }: RateChange) -> String {
-    format!("fell from {} to {}", rate(before), rate(now))
+fn slower_together(fall: Option<RateChange>, slowdown: SharedSlowdown) -> SpeedCause {
+    SpeedCause::SlowerTogether {
+        output_before: fall.map(|fall| fall.before),
+        output: fall.map(|fall| fall.now),
+        slowdown,
+    }
 }
 
-fn slower_together(fall: Option<RateChange>) -> Cause {
-    Cause::SlowerTogether { output_before: fall.map(|fall| fall.before), output: fall.map(|fall| fall.now) }
-}
-
-fn slower_than_peers(case: &Case<'_>, slow: SlowMember, drain_without: Option<Duration>) -> Cause {
+fn slower_than_peers(
+    case: &Case<'_>,
+    slow: SlowMember,
+    drain_without: Option<Duration>,
+    may_be_its_records: bool,
+) -> SpeedCause {
     let member = &case.members[slow.member_index];
-    Cause::SlowMember {
+    SpeedCause::SlowMember {
         member: member.id.clone(),
         client_id: member.client_id.clone(),
         host: case.member_host(slow.member_index),
         capacity: slow.capacity,
         peer_rate: slow.median_peer_consume_rate,
         drain_without_ms: drain_without.map(Millis),
+        comparison: compare_with_peers(case, slow),
+        may_be_its_records,
     }
 }
 
@@ -58,33 +65,33 @@ pub(in crate::diagnosis::cause) fn slow_deployment(
     last: &Change,
     output: Option<RateChange>,
 ) -> Answer {
-    let ago = case.now.since(last.ended);
-    let event = last.full_replacement_label();
-    let found = match output {
-        Some(output) => Found::from_cause_and_action(
-            format!("Throughput {} with {event} {} ago", describe_rate_drop(output), duration(ago)),
-            roll_back_step(last),
-        )
-        .with_appended_sentence(&format!(
-            "If the old version is as slow, check the database or API behind it, or {}.",
-            case.describe_fetch_quota()
-        ))
-        .with_alternative_cause(&SHARED_BOTTLENECK),
-        None => Found::from_cause_and_action(
-            format!("It fell behind after {event} {} ago", duration(ago)),
+    let why = SpeedCause::SlowDeployment {
+        ago_ms: Millis(case.now.since(last.ended)),
+        output_before: output.map(|fall| fall.before),
+        output: output.map(|fall| fall.now),
+        change: last.clone(),
+    };
+    let found = if output.is_some() {
+        Found::from_cause_and_action(why, roll_back_step(last))
+            .with_appended_sentence(&format!(
+                "If the old version is as slow, check the database or API behind it, or {}.",
+                case.describe_fetch_quota()
+            ))
+            .with_alternative_cause(&SHARED_BOTTLENECK)
+    } else {
+        Found::from_cause_and_action(
+            why,
             "Compare its time per record with the old version's, and roll back if it rose",
         )
         .with_appended_sentence("If it is the same, add members.")
-        .with_alternative_cause(&MORE_MEMBERS),
+        .with_alternative_cause(&MORE_MEMBERS)
     };
-    let (output_before, output) = output.map(|fall| (fall.before, fall.now)).unzip();
-    (&SLOW_DEPLOYMENT, found.about(Cause::SlowDeployment { ago_ms: Millis(ago), output_before, output }))
+    (&SLOW_DEPLOYMENT, found)
 }
 
-fn shared_bottleneck_advice(case: &Case<'_>, evidence: &str, finding: Cause) -> Found {
+fn shared_bottleneck_advice(case: &Case<'_>, why: SpeedCause) -> Found {
     let action = format!("Check the database or API behind the group, or {}", case.describe_fetch_quota());
-    let found = Found::from_cause_and_action(format!("Probably a shared limit: {evidence}"), action);
-    found.about(finding).with_check_command(case.list_quotas_command())
+    Found::from_cause_and_action(why, action).with_check_command(case.list_quotas_command())
 }
 
 pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'_>) -> Option<Found> {
@@ -107,21 +114,21 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
     if growth < MIN_MEASURABLE_MEMBER_GROWTH - f64::EPSILON || has_scaled || !are_busy || !lacks_capacity(case) {
         return None;
     }
-    let more = if output.now > RATE_RISE_FACTOR * output.before { "little more" } else { "no more" };
-    let evidence = format!("{to} members read {more} than {from} did ({})", rate(output.now));
-    let finding = Cause::NoFasterWithMoreMembers {
+    let why = SpeedCause::NoFasterWithMoreMembers {
         members_before: from,
         members: to,
         output_before: output.before,
         output: output.now,
+        has_risen_a_little: output.now > RATE_RISE_FACTOR * output.before,
+        may_take_turns: matches!(case.program.scaling, Scaling::SettingWith(..)),
     };
-    let found = shared_bottleneck_advice(case, &evidence, finding);
     if let Scaling::SettingWith(_, (switch, value)) = case.program.scaling {
         let action = format!("Set {switch}={value}, without which the members take turns");
-        let found = Found::from_cause_and_action(capital(&evidence), action).about(found.cause);
+        let found = Found::from_cause_and_action(why, action);
         let found = found.with_appended_sentence("If that is set, check what the members write to.");
         return Some(found.with_setting(Setting::with_exact_value(switch, &value)));
     }
+    let found = shared_bottleneck_advice(case, why);
     if case.program.reads_partitions_in_parallel() {
         let other =
             "If those are fine, speed up the handlers: sarama runs one for each partition, whatever the members.";
@@ -135,19 +142,15 @@ pub(in crate::diagnosis::cause) fn advise_on_ineffective_scale_out(case: &Case<'
 }
 
 pub(in crate::diagnosis::cause) fn shared_limit(case: &Case<'_>, Slowdown { fall, source, .. }: Slowdown) -> Answer {
-    let (before, now) = (rate(fall.before), rate(fall.now));
     if source != Some(SpeedSource::Timestamps) {
         let (late, owners) = (case.member_speeds.lagging_owners().count(), case.member_speeds.owners.len());
-        let evidence = if (1..owners).contains(&late) {
-            format!("{late} of {owners} members slowed together, from {before} to {now}")
-        } else {
-            format!("all members slowed together, from {before} to {now}")
-        };
-        return check_shared_limit_before_scaling(case, &evidence, Some(fall));
+        return check_shared_limit_before_scaling(
+            case,
+            slower_together(Some(fall), SharedSlowdown::Watched { late, owners }),
+        );
     }
-    let why = format!("Its members became slower, or fewer: the late ones read {now}, down from at least {before}");
     let found = Found::from_cause_and_action(
-        why,
+        slower_together(Some(fall), SharedSlowdown::Timestamps),
         "Check the database or API behind the group, and whether members are missing",
     );
     let found = case
@@ -155,12 +158,12 @@ pub(in crate::diagnosis::cause) fn shared_limit(case: &Case<'_>, Slowdown { fall
         .with_appended_sentence(EARLIER_OWNERS_HINT)
         .with_appended_sentence("If those are fine, add members.")
         .with_alternative_cause(&MORE_MEMBERS);
-    (&SHARED_BOTTLENECK, found.about(slower_together(Some(fall))))
+    (&SHARED_BOTTLENECK, found)
 }
 
-fn check_shared_limit_before_scaling(case: &Case<'_>, evidence: &str, fall: Option<RateChange>) -> Answer {
+fn check_shared_limit_before_scaling(case: &Case<'_>, why: SpeedCause) -> Answer {
     let otherwise = if case.commits_without_members() { "raise the job's parallelism" } else { "add members" };
-    let found = shared_bottleneck_advice(case, evidence, slower_together(fall))
+    let found = shared_bottleneck_advice(case, why)
         .with_appended_sentence(&format!("If those are fine, {otherwise}."))
         .with_alternative_cause(&MORE_MEMBERS);
     (&SHARED_BOTTLENECK, found)
@@ -168,37 +171,29 @@ fn check_shared_limit_before_scaling(case: &Case<'_>, evidence: &str, fall: Opti
 
 /// No faster peer shows that the fault is in the member, and a new one in its place was as slow.
 fn slow_despite_replacement(case: &Case<'_>) -> Answer {
-    let evidence = "a new member was as slow as the one that it replaced";
-    check_shared_limit_before_scaling(case, evidence, case.member_speeds.throughput_fall)
+    let why = slower_together(case.member_speeds.throughput_fall, SharedSlowdown::FutileReplacement);
+    check_shared_limit_before_scaling(case, why)
 }
 
 pub(in crate::diagnosis::cause) fn costly_records(case: &Case<'_>, partition: usize, speed: f64) -> Answer {
     let row = &case.partitions[partition];
-    let why = format!("Records of {} probably cost more than others: they are read at {}", row.name(), rate(speed));
+    let why = SpeedCause::CostlyRecords { topic: row.topic.clone(), partition: row.partition, capacity: speed };
     let found = Found::from_cause_and_action(why, "Find what makes those records slow, or spread their keys")
         .with_names_to_shorten([&row.topic])
         .with_appended_sentence("If they cost as much as ever, replace their consumer.")
         .with_alternative_cause(&SLOW_MEMBER);
-    (
-        &COSTLY_RECORDS,
-        found.about(Cause::CostlyRecords { topic: row.topic.clone(), partition: row.partition, capacity: speed }),
-    )
+    (&COSTLY_RECORDS, found)
 }
 
 /// Some members are slower than they were. A slow database looks the same, because it leaves the busiest behind first.
 pub(in crate::diagnosis::cause) fn members_or_what_they_call(case: &Case<'_>, slowdown: Slowdown) -> Option<Answer> {
-    let (before, now) = (rate(slowdown.fall.before), rate(slowdown.fall.now));
-    let evidence = match slowdown.source {
-        Some(SpeedSource::KeptUp) => format!("and has kept up with {before} before"),
-        Some(SpeedSource::Timestamps | SpeedSource::Presumed) => format!("down from at least {before}"),
-        None => format!("and the group's throughput {}", describe_rate_drop(slowdown.fall)),
-    };
-    let found = match slowdown.sole_member {
+    let Slowdown { sole_member, fall, source } = slowdown;
+    let found = match sole_member {
         Some(_) if case.attempted_changes().any(|change| change.replaced == 1) => {
             return Some(slow_despite_replacement(case));
         }
         Some((member, speed)) => {
-            let why = format!("{} reads {}, {evidence}", case.member_name(Some(member)), rate(speed));
+            let why = SpeedCause::SlowerMember { name: case.member_name(Some(member)), speed, fall, source };
             // With several topics, a member's speed also falls when the input shifts to one with costlier records.
             let mut owners = case.member_speeds.owners.iter();
             let has_one_topic = owners.any(|owner| owner.member_index == member && owner.reads_single_topic);
@@ -219,8 +214,7 @@ pub(in crate::diagnosis::cause) fn members_or_what_they_call(case: &Case<'_>, sl
             } else {
                 ("one topic's records cost more", &COSTLY_RECORDS)
             };
-            let whose = if slowdown.source.is_some() { "their speed" } else { "the group's throughput" };
-            let why = format!("{count} of {owners} members are late, and {whose} fell from {before} to {now}");
+            let why = SpeedCause::SlowerMembers { late: count, owners, fall, source };
             let who = format!("{}{}", case.member_name_with_host(first), and_more(count - 1));
             let action = format!("Take thread dumps of {who}: they wait for something shared, or {other_fault}");
             case.with_quota_hint(Found::from_cause_and_action(why, action))
@@ -228,11 +222,11 @@ pub(in crate::diagnosis::cause) fn members_or_what_they_call(case: &Case<'_>, sl
                 .with_cause_and_alternative(&SHARED_BOTTLENECK, alternative)
         }
     };
-    let is_by_timestamps = slowdown.source == Some(SpeedSource::Timestamps);
+    let is_by_timestamps = source == Some(SpeedSource::Timestamps);
     Some((&WHERE_TO_LOOK, if is_by_timestamps { found.with_appended_sentence(EARLIER_OWNERS_HINT) } else { found }))
 }
 
-fn take_thread_dumps(case: &Case<'_>, member: usize, why: String, suspects: &str, alternative: &Remedy) -> Found {
+fn take_thread_dumps(case: &Case<'_>, member: usize, why: SpeedCause, suspects: &str, alternative: &Remedy) -> Found {
     let who = case.member_name_with_host(member);
     let action = format!("Take thread dumps of {who}: {suspects}");
     case.with_quota_hint(Found::from_cause_and_action(why, action))
@@ -248,10 +242,8 @@ fn has_joined_with(case: &Case<'_>, change: &Change, member: usize) -> bool {
     rebalances.flat_map(|rebalance| &rebalance.joined.list).any(|new| new.id == case.members[member].id)
 }
 
-fn compare_with_peers(case: &Case<'_>, slow: SlowMember) -> String {
-    let at_least = if slow.is_peer_rate_measured { "" } else { "at least " };
-    let (own, others) = (rate(slow.capacity), rate(slow.median_peer_consume_rate));
-    format!("{} reads {own}, the others {at_least}{others}", case.member_name(Some(slow.member_index)))
+fn compare_with_peers(case: &Case<'_>, slow: SlowMember) -> PeerComparison {
+    PeerComparison { name: case.member_name(Some(slow.member_index)), speeds: slow }
 }
 
 /// The answer if a member was replaced in vain. Another replacement only helps if it is of another member, and the rest can
@@ -264,7 +256,7 @@ fn after_futile_replacement(case: &Case<'_>, slow: SlowMember) -> Option<Answer>
     }
     replacements.find(|change| has_joined_with(case, change, member))?;
     // A database or a quota would slow the peers too, and added members leave the slow one a share of the partitions.
-    let why = format!("The replacement is slow too: {}", compare_with_peers(case, slow));
+    let why = SpeedCause::SlowReplacement(compare_with_peers(case, slow));
     let action = format!("Check the host, the CPU limit and the records of {}", case.member_name_with_host(member));
     let found = Found::from_cause_and_action(why, action)
         .with_names_to_shorten([&case.member_name(Some(member))])
@@ -278,12 +270,11 @@ pub(in crate::diagnosis::cause) fn member_or_its_records(case: &Case<'_>, slow: 
         let found = take_thread_dumps(
             case,
             slow.member_index,
-            compare_with_peers(case, slow),
+            slower_than_peers(case, slow, None, true),
             "it or its records are slow",
             &COSTLY_RECORDS,
         )
         .with_appended_sentence("If its records are like the others', replace it.")
-        .about(slower_than_peers(case, slow, None))
         .with_advised_option(plan::PlannedChange::Replace(case.members[slow.member_index].id.clone()));
         let found = case.with_restart_data_loss_warning(found);
         (&WHERE_TO_LOOK, Found { check_before_cure: Some(CheckBeforeCure::SlowdownIsSuspected), ..found })
@@ -296,20 +287,22 @@ pub(in crate::diagnosis::cause) fn slow_member(case: &Case<'_>, peers: SlowMembe
     }
     let member = peers.member_index;
     let label = case.member_name(Some(member));
-    let why = format!("Probably a slow member: {}", compare_with_peers(case, peers));
+    let rows = case.basis.as_ref().map_or_default(|basis| basis.slow_member_options(&peers));
+    let without = rows.iter().find(|option| matches!(option.change, plan::PlannedChange::Without(_)));
+    let drain = without.map_or_default(|option| option.drain.drain);
+    let drain_without = match drain {
+        Drain::In(time) if !matches!(case.forecast.drain_time, Drain::In(now) if now <= time) => Some(time),
+        _ => None,
+    };
+    let why = slower_than_peers(case, peers, drain_without, false);
     let who = format!("{}{}", case.member_name_with_host(member), and_more(peers.other_slow_members));
     let found = Found::from_cause_and_action(why, format!("Check or replace {who}"))
         .with_appended_sentence("If its replacement is as slow, the cause is in its host or its records.")
         .with_alternative_cause(&COSTLY_RECORDS);
     let found = case.with_restart_data_loss_warning(found).with_names_to_shorten([&label]);
-    let rows = case.basis.as_ref().map_or_default(|basis| basis.slow_member_options(&peers));
-    let without = rows.iter().find(|option| matches!(option.change, plan::PlannedChange::Without(_)));
     let found = Found { advised_option: rows.first().map(|replace| replace.change.clone()), ..found };
-    let found = match without.map_or_default(|option| option.drain.drain) {
-        drain @ Drain::In(time) if !matches!(case.forecast.drain_time, Drain::In(now) if now <= time) => found
-            .with_appended_sentence(&format!("Without it, the lag drains in {drain}."))
-            .about(slower_than_peers(case, peers, Some(time))),
-        _ => found.about(slower_than_peers(case, peers, None)),
-    };
+    if drain_without.is_some() {
+        return (&SLOW_MEMBER, found.with_appended_sentence(&format!("Without it, the lag drains in {drain}.")));
+    }
     (&SLOW_MEMBER, found)
 }

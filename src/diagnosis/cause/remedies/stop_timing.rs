@@ -3,7 +3,7 @@
 
 use super::slowness::roll_back_step;
 use crate::diagnosis::cause::catalog::{SHARED_BOTTLENECK, SLOW_DEPLOYMENT, STUCK_RECORD};
-use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::figures::{Millis, RecentEvent, SilenceSign, StopCause, WaitCause};
 use crate::diagnosis::cause::symptoms::stop::{common_record_age, datable_partitions, stop_of_all_polling_members};
 use crate::diagnosis::cause::{Case, Found};
 use crate::diagnosis::evidence::PartitionView;
@@ -11,19 +11,14 @@ use crate::diagnosis::rank::Verdict;
 use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{COMMIT_GRACE, PATIENCE};
 use crate::diagnosis::verdict::rules;
-use crate::model::figures::{duration, plural};
 
 pub(super) fn all_stopped_at_once(case: &Case<'_>) -> Option<Found> {
     let (members, ago) = stop_of_all_polling_members(case)?;
     let why =
-        format!("The partitions of {members} members stopped together {} ago, and they still poll", duration(ago));
+        StopCause::SilentMembers { members, member: None, host: None, sign: SilenceSign::StoppedTogether { ago } };
     let found = Found::from_cause_and_action(why, "Check what they share: a database, an API, or a new record format")
         .with_appended_sentence(&format!("Look at {}.", case.where_to_check_status_or("their logs")));
-    Some(case.with_quota_hint(found).with_alternative_cause(&SHARED_BOTTLENECK).about(Cause::SilentMembers {
-        members,
-        member: None,
-        host: None,
-    }))
+    Some(case.with_quota_hint(found).with_alternative_cause(&SHARED_BOTTLENECK))
 }
 
 /// The last change, if the old members committed until it replaced them, and the new ones never have.
@@ -37,11 +32,15 @@ pub(super) fn replacement_that_ended_commits<'a>(case: &'a Case<'_>, worst: &Par
     (worked_until_then && !datable_partitions(case).any(may_have_committed_since)).then_some(last)
 }
 
-pub(super) fn commits_ended_with_deployment(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
+/// `why` adds who is silent to a sign.
+pub(super) fn commits_ended_with_deployment(
+    case: &Case<'_>,
+    worst: &PartitionView,
+    why: &dyn Fn(SilenceSign) -> StopCause,
+) -> Option<Found> {
     let last = replacement_that_ended_commits(case, worst)?;
-    let ended_ago = case.now.since(last.ended);
-    let why = format!("Commits ended with {} {} ago", last.full_replacement_label(), duration(ended_ago));
-    let found = Found::from_cause_and_action(why, roll_back_step(last)).with_appended_sentence(
+    let sign = SilenceSign::EndedWithChange { change: last.clone(), ago: case.now.since(last.ended) };
+    let found = Found::from_cause_and_action(why(sign), roll_back_step(last)).with_appended_sentence(
         "If the old version commits nothing either, check a database or an API that it waits for.",
     );
     Some(found.with_cause_and_alternative(&SLOW_DEPLOYMENT, &SHARED_BOTTLENECK))
@@ -49,7 +48,11 @@ pub(super) fn commits_ended_with_deployment(case: &Case<'_>, worst: &PartitionVi
 
 /// The partitions stopped one after the other, and new owners stopped there again. A dependency would have stopped them
 /// together, and a restart would have freed members that hang.
-pub(super) fn stopped_again_under_new_owners(case: &Case<'_>, worst: &PartitionView) -> Option<Found> {
+pub(super) fn stopped_again_under_new_owners(
+    case: &Case<'_>,
+    worst: &PartitionView,
+    why: &dyn Fn(SilenceSign) -> StopCause,
+) -> Option<Found> {
     let are_ages_known = datable_partitions(case).all(|row| row.known_record_age().is_some());
     if !case.attempted_changes().any(Change::replaces_all_members)
         || !are_ages_known
@@ -64,8 +67,7 @@ pub(super) fn stopped_again_under_new_owners(case: &Case<'_>, worst: &PartitionV
         worst.commit?,
         worst.name()
     );
-    let found =
-        Found::from_cause_and_action("All members were replaced, and the new ones stopped too".to_owned(), action);
+    let found = Found::from_cause_and_action(why(SilenceSign::AgainUnderNewOwners), action);
     Some(found.with_names_to_shorten([&worst.topic]).with_cause_and_alternative(&STUCK_RECORD, &SHARED_BOTTLENECK))
 }
 
@@ -85,14 +87,7 @@ pub(in crate::diagnosis::cause) fn wait_for_turn_after_fix(case: &Case<'_>) -> O
     {
         return None;
     }
-    let why = format!(
-        "Since {} {} ago, it reads old records again in {}",
-        fix.full_replacement_label(),
-        duration(ago),
-        plural(case.partitions.iter().filter(|row| row.signs.moves).count(), "partition")
-    );
-    Some(
-        Found::from_cause_and_action(why, "Wait until the other partitions have had their turn")
-            .about(Cause::RecentChange { ago_ms: Millis(ago) }),
-    )
+    let moving = case.partitions.iter().filter(|row| row.signs.moves).count();
+    let why = WaitCause::RecentChange { ago_ms: Millis(ago), event: RecentEvent::Fix { change: fix.clone(), moving } };
+    Some(Found::from_cause_and_action(why, "Wait until the other partitions have had their turn"))
 }

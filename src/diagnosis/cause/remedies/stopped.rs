@@ -7,7 +7,7 @@ use super::stop_timing::{all_stopped_at_once, commits_ended_with_deployment, sto
 use crate::diagnosis::cause::catalog::{
     COSTLY_RECORDS, LONG_BATCH, NO_READER_RULES, SHARED_BOTTLENECK, SILENT_MEMBERS, STUCK_RECORD, WHERE_TO_LOOK,
 };
-use crate::diagnosis::cause::figures::{Cause, Sum};
+use crate::diagnosis::cause::figures::{Cause, PartitionName, SilenceSign, StopCause, Sum};
 use crate::diagnosis::cause::{Answer, Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
@@ -29,21 +29,19 @@ pub(in crate::diagnosis::cause) fn no_commits_during_rebalance_storm(case: &Case
         case.owners_of_matching_partitions(|partition| case.has_finding(partition, &rules::SILENT)).len(),
         case.where_to_check_status_or("their logs"),
     );
-    let why = match silent {
-        2.. => format!("{silent} members keep rejoining, and commit nothing"),
-        // One member may also hang in a storm that others make.
-        _ if usize::from(worst.signs.new_owners) < MIN_CRASH_LOOP_OWNERS && case.members.len() > 1 => return None,
-        _ => format!("The owner of {} keeps rejoining, and commits nothing", worst.name()),
-    };
+    // One member may also hang in a storm that others make.
+    if silent < 2 && usize::from(worst.signs.new_owners) < MIN_CRASH_LOOP_OWNERS && case.members.len() > 1 {
+        return None;
+    }
+    let sign = SilenceSign::KeepRejoining { worst: PartitionName::of(worst) };
+    let why = StopCause::SilentMembers { members: silent, member: None, host: None, sign };
     let action = format!(
         "Search {where_to_check} for a record that fails, from offset {} of {} on",
         worst.commit?,
         worst.name()
     );
-    let found = Found::from_cause_and_action(why, action)
-        .with_names_to_shorten([&worst.topic])
-        .with_cause_and_alternative(&STUCK_RECORD, &SHARED_BOTTLENECK);
-    Some(found.about(Cause::SilentMembers { members: silent, member: None, host: None }))
+    let found = Found::from_cause_and_action(why, action).with_names_to_shorten([&worst.topic]);
+    Some(found.with_cause_and_alternative(&STUCK_RECORD, &SHARED_BOTTLENECK))
 }
 
 /// A single silent member hangs, or waits at a record. If it has only one partition with records, nothing tells which, so
@@ -61,16 +59,22 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Ans
         (case.member_name(Some(member)), format!("{}{}", case.member_name_with_host(member), and_more(silent - 1)));
     let is_whole_group = silent == case.owners_of_matching_partitions(|_| true).len();
     let batch = case.batch_time(member).filter(|batch| *batch > worst.signs.silent);
+    let why = |sign| StopCause::SilentMembers {
+        members: silent,
+        member: case.members.get(member).map(|who| who.id.clone()),
+        host: case.member_host(member),
+        sign,
+    };
     let mut remedy = &SILENT_MEMBERS;
     let mut found = if let Some(batch) = batch {
         let where_to_check = case.where_to_check_status_or(&format!("the log or a thread dump of {who}"));
         Found::new(format!("Check {where_to_check}: it hangs, or is in a batch that can take {}.", duration(batch)))
             .with_names_to_shorten([&label])
             .with_alternative_cause(&LONG_BATCH)
-    } else if is_whole_group && let Some(found) = commits_ended_with_deployment(case, worst) {
+    } else if is_whole_group && let Some(found) = commits_ended_with_deployment(case, worst, &why) {
         found
     } else if silent > 1
-        && let Some(found) = stopped_again_under_new_owners(case, worst)
+        && let Some(found) = stopped_again_under_new_owners(case, worst, &why)
     {
         found
     } else if silent > 1 {
@@ -82,12 +86,11 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Ans
             .with_names_to_shorten([&label])
             .with_alternative_cause(&SHARED_BOTTLENECK)
     } else if case.attempted_changes().any(|change| change.replaced == 1) {
-        let why = format!("{label} has stopped, although a member was replaced");
         let action = format!(
             "Check {}: a record is stuck, a batch takes very long, or it hangs too",
             case.where_to_check_status_or("its log")
         );
-        Found::from_cause_and_action(why, action)
+        Found::from_cause_and_action(why(SilenceSign::DespiteReplacement(label.clone())), action)
             .with_names_to_shorten([&label])
             .with_cause_and_alternative(&STUCK_RECORD, &COSTLY_RECORDS)
     } else {
@@ -105,12 +108,10 @@ pub(in crate::diagnosis::cause) fn silent_members(case: &Case<'_>) -> Option<Ans
         };
         case.with_restart_data_loss_warning(found).with_names_to_shorten([&label]).with_alternative_cause(&STUCK_RECORD)
     };
-    found
-        .cause_summary
-        .get_or_insert_with(|| format!("{label}{} stopped committing, but did not leave", and_more(silent - 1)));
+    if found.cause == Cause::Unmeasured {
+        found = found.with_why(why(SilenceSign::StayInGroup(label)));
+    }
     let found = static_member_hint(case, member).iter().fold(found, |found, hint| found.with_appended_sentence(hint));
-    let id = case.members.get(member).map(|who| who.id.clone());
-    let found = found.about(Cause::SilentMembers { members: silent, member: id, host: case.member_host(member) });
     let found = if is_whole_group { case.with_intended_pause_hint(found, "sink") } else { found };
     Some((remedy, case.with_quota_hint(found)))
 }
@@ -151,20 +152,17 @@ pub(in crate::diagnosis::cause) fn no_consumers(case: &Case<'_>) -> Option<Found
             case.where_to_check_status_or("its log")
         ))
     } else if let Some(blocked) = time_without_commit_before_leaving(case) {
-        let why = format!("Its members committed nothing for {} before they left", duration(blocked));
         Found::from_cause_and_action(
-            why,
+            StopCause::BlockedBeforeLeaving(blocked),
             "Check what they wait for, such as a database: they may still run, blocked and evicted",
         )
     } else {
         Found::new("Check whether its consumers should be running.")
     };
-    let held = if let Cause::NewPartitions { held } = found.cause { Some(held) } else { None };
-    let found = found.with_names_to_shorten([topic]).about(Cause::NoConsumers {
-        partitions: finding.count,
-        topic: topic.clone(),
-        held,
-    });
+    let held = if let Cause::Stop(StopCause::NewPartitions { held, .. }) = found.cause { Some(held) } else { None };
+    let reason = Box::new(found.cause.clone());
+    let why = StopCause::NoConsumers { partitions: finding.count, topic: topic.clone(), held, reason };
+    let found = found.with_names_to_shorten([topic]).about(why);
     let found =
         found.with_supporting_fact_kind(SupportingFactKind::Rebalances).with_triggering_event(case.member_loss_event());
     Some(if *rule == rules::NO_MEMBERS { case.with_intended_pause_hint(found, "job") } else { found })
@@ -176,7 +174,7 @@ fn unsubscribed_topic_advice(case: &Case<'_>, partition: &PartitionView) -> Foun
     let topic = &partition.topic;
     let found = if let Some(listener) = departed_last_subscriber(topic, partition.partition, &case.rebalances) {
         let who = case.short_member_name(&listener.who);
-        let why = format!("{who}, the last reader of {topic}, left while the other members stayed");
+        let why = StopCause::LastReaderLeft { who: who.clone(), topic: topic.clone() };
         Found::from_cause_and_action(why, format!("Check the log of {who} for a poll timeout, an error or a shutdown"))
             .with_names_to_shorten([&who])
             .with_named_member((*listener.who).clone())
@@ -210,16 +208,12 @@ pub(super) fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Fou
     let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
     let (first, reset) = (new.first()?, case.program.settings.offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_record_count(partition)).sum();
-    let why = format!("{}{} has no owner and no commit: it is probably new", first.name(), and_more(new.len() - 1));
+    let why = StopCause::NewPartitions { held: Sum(records), first: PartitionName::of(first), others: new.len() - 1 };
     if let Some(watch) = case.program.settings.watch_partitions {
         let action = format!("Set {watch} to true, and restart the members: they see no new partitions without it");
         let found = Found::from_cause_and_action(why, action)
             .with_appended_sentence("By default, they then read those from the oldest record.");
-        return Some(
-            found
-                .about(Cause::NewPartitions { held: Sum(records) })
-                .with_setting(Setting::with_exact_value(watch, &true)),
-        );
+        return Some(found.with_setting(Setting::with_exact_value(watch, &true)));
     }
     let needs_rejoin = new.iter().any(|partition| partition.least_record_age() > DEFAULT_METADATA_MAX_AGE);
     let may_skip = !case.resumes_at_oldest();
@@ -250,7 +244,7 @@ pub(super) fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Fou
     let found = found.with_appended_sentence(
 "Most clients look for new partitions every 5 min, and start at their end (auto.offset.reset=latest). If one has \
          skipped the records, stop the group and reset those partitions with --to-earliest.");
-    Some(found.about(Cause::NewPartitions { held: Sum(records) }).with_setting(Setting::without_value(reset)))
+    Some(found.with_setting(Setting::without_value(reset)))
 }
 
 /// How long records had waited without any commit when the last members left, if that exceeds twice `--time-lag`. A

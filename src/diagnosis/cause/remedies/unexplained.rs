@@ -7,7 +7,7 @@ use crate::diagnosis::cause::catalog::{
     FETCH_QUOTA, LONG_BATCH, MORE_MEMBERS, SHARED_BOTTLENECK, SILENT_MEMBERS, SILENT_SINCE_START, SKEWED_LAG,
     SLOW_MEMBER, STUCK_RECORD, WHERE_TO_LOOK,
 };
-use crate::diagnosis::cause::figures::Cause;
+use crate::diagnosis::cause::figures::{ExternalCause, OffsetCause, SilenceSign, StopCause};
 use crate::diagnosis::cause::symptoms::stop::{MemberSilence, scattered_partition_count};
 use crate::diagnosis::cause::{Answer, Case, Found};
 use crate::diagnosis::evidence::Drain;
@@ -15,7 +15,7 @@ use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{CauseKind, GroupEventKind, Rebalance, TopicDeletion};
 use crate::diagnosis::tuning::PATIENCE;
 use crate::model::GroupKind;
-use crate::model::figures::{and_more, count, duration, plural, rate};
+use crate::model::figures::rate;
 
 /// The generic first step for a verdict whose cause is unknown. `None` for the verdicts that are no trouble.
 pub(crate) fn generic_first_step(verdict: Verdict) -> Option<&'static str> {
@@ -49,7 +49,8 @@ pub(in crate::diagnosis::cause) fn where_to_look(case: &Case<'_>) -> Option<Foun
         format!(" It reads {}; {} arrive.", rate(read.per_second), rate(input.per_second))
     });
     let changed = case.latest_change().map_or_default(|change| format!(" {change}."));
-    let found = Found { full_text: format!("Cause unknown.{seen}{changed} {}.", check.next_step), ..check };
+    let text = format!("Cause unknown.{seen}{changed} {}.", check.next_step);
+    let found = check.with_text(text);
     let found = if judgement.verdict == Verdict::Rewound { found } else { case.with_quota_hint(found) };
     let status = case.program.where_to_check_status(&case.id);
     Some(status.into_iter().fold(found, |found, status| found.with_appended_sentence(&format!("Begin with {status}."))))
@@ -100,7 +101,7 @@ fn recreated_topic(case: &Case<'_>) -> Option<Found> {
         };
         case.partitions.iter().any(|row| row.topic == *subject && row.end.is_some()).then_some((subject, event.wall))
     })?;
-    let why = format!("{topic} was deleted {} ago, and created again", duration(case.now.since(deleted_at)));
+    let why = ExternalCause::RecreatedTopic { topic: topic.clone(), ago: case.now.since(deleted_at) };
     let action = "Check the members' logs for where they went on: their old offsets do not hold in the new topic";
     Some(Found::from_cause_and_action(why, action).with_names_to_shorten([topic]))
 }
@@ -155,21 +156,21 @@ fn specific_first_step(case: &Case<'_>) -> Option<String> {
 /// a quota for its client id, or a default, can be named.
 pub(in crate::diagnosis::cause) fn quota_or_stuck_records(case: &Case<'_>) -> Option<Answer> {
     let (waiting, first) = scattered_partition_count(case)?;
-    let (all, offset) = (case.partitions.len(), first.commit?);
-    let why = format!("{waiting} of {all} partitions wait while the others go on");
+    let offset = first.commit?;
+    let why = StopCause::ScatteredStop {
+        topic: first.topic.clone(),
+        partition: first.partition,
+        offset,
+        partitions: waiting,
+        all_partitions: case.partitions.len(),
+    };
     let action = format!("Check whether {} throttles the consumers", case.describe_fetch_quota());
     let otherwise =
         format!("If the consumers are not throttled, search their logs for offset {offset} of {}.", first.name());
     let found = Found::from_cause_and_action(why, action)
         .with_appended_sentence(&otherwise)
         .with_cause_and_alternative(&FETCH_QUOTA, &STUCK_RECORD)
-        .with_names_to_shorten([&first.topic])
-        .about(Cause::ScatteredStop {
-            topic: first.topic.clone(),
-            partition: first.partition,
-            offset,
-            partitions: waiting,
-        });
+        .with_names_to_shorten([&first.topic]);
     Some((&WHERE_TO_LOOK, found.with_check_command(case.list_quotas_command())))
 }
 
@@ -178,19 +179,22 @@ pub(in crate::diagnosis::cause) fn hang_or_long_batch(case: &Case<'_>) -> Option
     Some(match MemberSilence::of(case)? {
         MemberSilence::RareCommits if case.program.reading.commits_by_timer => {
             let action = format!("Check {}: a task may be blocked", case.where_to_check_status_or("its log"));
-            let found = Found::from_cause_and_action("It has missed one of its regular commits".to_owned(), action);
+            let found = Found::from_cause_and_action(StopCause::MissedCommit, action);
             (&WHERE_TO_LOOK, found.with_alternative_cause(&SILENT_MEMBERS))
         }
         MemberSilence::RareCommits => {
-            let why = "Its commits have become rare, but each one reaches the end of its log".to_owned();
             let action = "Check whether it commits only some records, such as those that match a filter";
-            (&WHERE_TO_LOOK, Found::from_cause_and_action(why, action))
+            (&WHERE_TO_LOOK, Found::from_cause_and_action(StopCause::RareCommits, action))
         }
         MemberSilence::SinceBeforeStart { member, members, lasting } => {
-            let (label, lasting) = (case.member_name(Some(member)), duration(lasting));
-            let (has, fault) = if members > 1 { ("have", "waits for a database") } else { ("has", "hangs") };
-            let why =
-                format!("{label}{} {has} committed nothing that arrived in the last {lasting}", and_more(members - 1));
+            let label = case.member_name(Some(member));
+            let why = StopCause::SilentMembers {
+                members,
+                member: Some(case.members[member].id.clone()),
+                host: case.member_host(member),
+                sign: SilenceSign::SinceBeforeStart { name: label.clone(), lasting },
+            };
+            let fault = if members > 1 { "waits for a database" } else { "hangs" };
             let place = format!("the log or a thread dump of {}", case.member_name_with_host(member));
             let action = format!(
                 "Check {}: it {fault}, commits rarely, or is in a long batch",
@@ -198,22 +202,16 @@ pub(in crate::diagnosis::cause) fn hang_or_long_batch(case: &Case<'_>) -> Option
             );
             let found = Found::from_cause_and_action(why, action)
                 .with_names_to_shorten([&label])
-                .with_alternative_cause(&LONG_BATCH)
-                .about(Cause::SilentMembers {
-                    members,
-                    member: Some(case.members[member].id.clone()),
-                    host: case.member_host(member),
-                });
+                .with_alternative_cause(&LONG_BATCH);
             (&SILENT_SINCE_START, case.with_intended_pause_hint(found, "sink"))
         }
         MemberSilence::OfSoleLateMember { member, lasting } => {
             let label = case.member_name(Some(member));
-            let why = format!("{label} has committed nothing for {}", duration(lasting));
+            let why = StopCause::QuietMember { member: case.members[member].id.clone(), name: label.clone(), lasting };
             let action = format!("Take a thread dump of {label}: it hangs, waits at a record, or is in a long batch");
             let found = Found::from_cause_and_action(why, action)
                 .with_cause_and_alternative(&SILENT_MEMBERS, &STUCK_RECORD)
-                .with_names_to_shorten([&label])
-                .about(Cause::QuietMember { member: case.members[member].id.clone() });
+                .with_names_to_shorten([&label]);
             (&WHERE_TO_LOOK, case.with_quota_hint(found))
         }
     })
@@ -221,11 +219,7 @@ pub(in crate::diagnosis::cause) fn hang_or_long_batch(case: &Case<'_>) -> Option
 
 pub(super) fn ask_for_auto_offset_reset_value(case: &Case<'_>) -> Option<Found> {
     let (partitions, records) = case.backlog_if_reset_is_earliest()?;
-    let why = format!(
-        "It may or may not read {} records in {} without a commit",
-        count(records),
-        plural(partitions, "partition")
-    );
+    let why = OffsetCause::UnknownStart { partitions, records };
     let setting = case.program.settings.offset_reset;
     Some(Found::from_cause_and_action(
         why,

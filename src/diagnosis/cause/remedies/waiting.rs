@@ -6,10 +6,10 @@ use super::unexplained::ask_for_auto_offset_reset_value;
 use crate::assign::program::reading::CommitBatch;
 use crate::diagnosis::cause::case::expected_delay::ExpectedDelay;
 use crate::diagnosis::cause::catalog::{MORE_MEMBERS, PARTITION_HANDOVER, SILENT_MEMBERS, WAITS_ON_PURPOSE};
-use crate::diagnosis::cause::figures::{Cause, Millis};
+use crate::diagnosis::cause::figures::{BacklogOrigin, DelaySign, Millis, WaitCause};
 use crate::diagnosis::cause::lag_rise::RiseCause;
-use crate::diagnosis::cause::what_changed::TimelineEventKind;
-use crate::diagnosis::cause::{Case, Found};
+use crate::diagnosis::cause::what_changed::TimelineEvent;
+use crate::diagnosis::cause::{Case, Found, RateChange};
 use crate::diagnosis::evidence::{Drain, PartitionView};
 use crate::diagnosis::plan;
 use crate::diagnosis::rank::Severity;
@@ -17,7 +17,7 @@ use crate::diagnosis::rebalances::Change;
 use crate::diagnosis::tuning::{AGE_MARGIN, MIN_COMMIT_OVERDUE_TIME};
 use crate::diagnosis::verdict::{Distance, Reason, rules};
 use crate::model::GroupKind;
-use crate::model::figures::{capital, duration, plural, rate};
+use crate::model::figures::duration;
 
 /// The age of the unread records is steady in a whole topic, or the group reads a retry topic. A steady age
 /// does not count if the group was fine until its lag rose, or if it reads less than it receives. A group that reads
@@ -35,25 +35,24 @@ pub(in crate::diagnosis::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<F
     let is_growing = case.judgement.severity == Severity::Critical && !case.is_critical_only_until_on_time();
     let scaled = case.last_scale_out().filter(|change| change.after.is_some());
     let level = if is_growing || scaled.is_some_and(Change::has_raised_consume_rate) { None } else { level };
-    let (why, is_proven) = match (case.expected_delay(), scaled.map(|change| change.members)) {
+    let sign = match (case.expected_delay(), scaled.map(|change| change.members)) {
         _ if !WAITS_ON_PURPOSE.addressed_rules.contains(case.rule_behind_verdict()?) => return None,
-        (Some(ExpectedDelay::RetryTopic), _) => ("A retry topic waits on purpose".to_owned(), true),
+        (Some(ExpectedDelay::RetryTopic), _) => DelaySign::RetryTopic,
         (Some(ExpectedDelay::CommitsTrail), _) if !is_growing => {
             return Some(advice_for_commits_without_members(case, level));
         }
         _ if level.is_none() || case.forecast.drain_time == Drain::Never => return None,
-        (_, Some((from, to))) => {
-            (format!("Going from {from} to {to} members did not cut the delay: it is probably intended"), true)
-        }
-        _ => ("The delay is constant: it is intended, or there is no spare capacity".to_owned(), false),
+        (_, Some((from, to))) => DelaySign::FutileScaleOut { from, to },
+        _ => DelaySign::SteadyAge,
     };
+    let is_proven = sign != DelaySign::SteadyAge;
     let action = match level {
         Some(_) if is_proven => "Set its time-lag in [[thresholds.group]]",
         Some(_) => "Check whether its members are busy; if they wait, set its time-lag in [[thresholds.group]]",
         None if is_growing => "Check the consumer's log: the age grows beyond any fixed delay",
         None => "Nothing: this delay is expected",
     };
-    let found = Found::from_cause_and_action(why, action).about(Cause::ConstantDelay { level_ms: level.map(Millis) });
+    let found = Found::from_cause_and_action(WaitCause::ConstantDelay { level_ms: level.map(Millis), sign }, action);
     let found = level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN));
     Some(if is_proven {
         found
@@ -65,15 +64,12 @@ pub(in crate::diagnosis::cause) fn waits_on_purpose(case: &Case<'_>) -> Option<F
 /// Creates the advice for a group that commits without members, as MirrorMaker and Flink do. Offsets do not show which
 /// tool it is, and a Flink job may really be late, so the advice does not call the delay expected.
 fn advice_for_commits_without_members(case: &Case<'_>, level: Option<Duration>) -> Found {
-    let why = "It commits without members, as MirrorMaker, Flink and Spark do, so its commits may trail its work";
-    let found = Found::from_cause_and_action(
-        why.to_owned(),
-        "Check the lag in the job's own metrics, or in MirrorMaker's source cluster",
-    )
-    .with_appended_sentence(
-        "MirrorMaker's commits trail by its sync interval and offset.lag.max, and Flink's by a checkpoint.",
-    );
-    let found = found.about(Cause::ConstantDelay { level_ms: level.map(Millis) });
+    let why = WaitCause::ConstantDelay { level_ms: level.map(Millis), sign: DelaySign::CommitsWithoutMembers };
+    let found =
+        Found::from_cause_and_action(why, "Check the lag in the job's own metrics, or in MirrorMaker's source cluster")
+            .with_appended_sentence(
+                "MirrorMaker's commits trail by its sync interval and offset.lag.max, and Flink's by a checkpoint.",
+            );
     level.into_iter().fold(found, |found, level| case.with_time_lag_threshold(found, level + AGE_MARGIN))
 }
 
@@ -82,10 +78,8 @@ pub(in crate::diagnosis::cause) fn wait_for_handover(case: &Case<'_>) -> Option<
     let ongoing = case.rebalances.ongoing.as_ref().filter(|ongoing| ongoing.joined.count > ongoing.gone.count)?;
     let is_handover = case.kind == GroupKind::Consumer && case.finding_and_worst_partition(&rules::SILENT).is_none();
     case.rule_behind_verdict().filter(|reason| is_handover && PARTITION_HANDOVER.addressed_rules.contains(reason))?;
-    let (joined, lasting) = (plural(ongoing.joined.count, "member"), duration(ongoing.lasting));
-    let why = format!("{joined} joined {lasting} ago, and partitions move when their owners finish a batch");
-    let found = Found::from_cause_and_action(why, "Wait until the new members have committed");
-    Some(found.about(Cause::Handover { joined: ongoing.joined.count, lasting_ms: Millis(ongoing.lasting) }))
+    let why = WaitCause::Handover { joined: ongoing.joined.count, lasting_ms: Millis(ongoing.lasting) };
+    Some(Found::from_cause_and_action(why, "Wait until the new members have committed"))
 }
 
 /// Explains the silence of members that took a burst in one batch. They may also hang, so the advice has a deadline.
@@ -102,12 +96,10 @@ pub(in crate::diagnosis::cause) fn wait_for_fetched_batch(case: &Case<'_>) -> Op
     if !late().all(is_in_batch) {
         return None;
     }
-    let why =
-        format!("No commit for {}, but its client first finishes all that it has fetched", duration(next_due.silent));
+    let why = WaitCause::FetchedBatch { longest_ms: Millis(next_due.silent), limit_ms: Millis(next_due.patience) };
     let left = duration(next_due.patience.checked_sub(next_due.silent)?);
     let action = format!("Wait up to {left} for a commit: a restart would begin the batch again");
-    let found = Found::from_cause_and_action(why, action).with_alternative_cause(&SILENT_MEMBERS);
-    Some(found.about(Cause::LongBatch { longest_ms: Millis(next_due.silent), limit_ms: Millis(next_due.patience) }))
+    Some(Found::from_cause_and_action(why, action).with_alternative_cause(&SILENT_MEMBERS))
 }
 
 /// While a member is still slow, this remedy applies only if the verdict is CATCHING UP.
@@ -132,7 +124,13 @@ pub(in crate::diagnosis::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Fou
         }
         _ => ("Wait for the next commits before you change anything".to_owned(), None),
     };
-    let found = explain_backlog_origin(case, &action).unwrap_or_else(|| Found::new(format!("{action}.")));
+    let draining = |origin| WaitCause::Draining { drain_ms: time.map(Millis), origin };
+    let found = match backlog_origin(case) {
+        Some((origin, seen)) => {
+            Found::from_cause_and_action(draining(Some(origin)), action).with_triggering_event(seen)
+        }
+        None => Found::new(format!("{action}.")).about(draining(None)),
+    };
     let is_unconfirmed = |member| {
         let progress = case.member_progress(member);
         progress.recovers_in_time && !progress.is_recovery_confirmed
@@ -142,37 +140,27 @@ pub(in crate::diagnosis::cause) fn wait_for_drain(case: &Case<'_>) -> Option<Fou
     } else {
         found
     };
-    Some(found.about(Cause::Draining { drain_ms: time.map(Millis) }).with_advised_option(plan::PlannedChange::Leave))
+    Some(found.with_advised_option(plan::PlannedChange::Leave))
 }
 
-/// Creates advice that says what caused the backlog, with `action` as the next step. `None` if the cause is unknown.
-fn explain_backlog_origin(case: &Case<'_>, action: &str) -> Option<Found> {
+/// What caused the backlog, with the event that shows it. `None` if the cause is unknown.
+fn backlog_origin<'a>(case: &'a Case<'_>) -> Option<(BacklogOrigin, Option<&'a TimelineEvent>)> {
     let rise = case.lag_rise.as_ref()?;
-    let (ago, lasted) = (duration(case.now.since(rise.began)), duration(rise.lasted));
     let absence = case.changes.windows(2).rfind(|pair| pair[0].members.1 == 0 && pair[1].ended > rise.began);
     let seen = if rise.cause != RiseCause::Rewind && absence.is_none() {
         case.latest_possible_cause_event(|_| true)
     } else {
         None
     };
-    let why = match (rise.cause, rise.rates_before, absence) {
-        (RiseCause::Rewind, ..) => format!("Its offsets were moved back {ago} ago, so it reads records again"),
-        (.., Some([left, back])) => format!("It had no members for {}", duration(back.began.since(left.ended))),
-        _ if seen.is_some() => match &seen?.kind {
-            // It begins with the name of a member, which keeps its case.
-            TimelineEventKind::Recurrence(rhythm) => format!("The backlog is from rebalances: {rhythm}"),
-            other => capital(&other.to_string()),
-        },
+    let origin = match (rise.cause, rise.rates_before, absence) {
+        (RiseCause::Rewind, ..) => BacklogOrigin::Rewind { ago: case.now.since(rise.began) },
+        (.., Some([left, back])) => BacklogOrigin::NoMembers { lasted: back.began.since(left.ended) },
+        _ if let Some(event) = seen => BacklogOrigin::Event(event.kind.clone()),
         (RiseCause::OutputDown, Some(before), _) => {
-            format!(
-                "Throughput fell from {} to {} for {lasted}",
-                rate(before.consume_rate),
-                rate(rise.rates_during.consume_rate)
-            )
+            let fall = RateChange { before: before.consume_rate, now: rise.rates_during.consume_rate };
+            BacklogOrigin::ThroughputFell { fall, lasted: rise.lasted }
         }
         _ => return None,
     };
-    let tells_how_lag_rose =
-        absence.is_none() && seen.is_none_or(|event| matches!(event.kind, TimelineEventKind::InputRose { .. }));
-    Some(Found { tells_how_lag_rose, ..Found::from_cause_and_action(why, action) }.with_triggering_event(seen))
+    Some((origin, seen))
 }

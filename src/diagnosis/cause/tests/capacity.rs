@@ -84,7 +84,7 @@ fn a_group_that_cannot_apply_the_plan_is_told_that_its_load_is_uneven() {
     let is_told = [Outcome::Helps, Outcome::InTime].map(|outcome| {
         let planned = row(plan::PlannedChange::Assignor(Assignor::LagBalanced, 0), seconds(120));
         scene.rows = vec![PlanOption { outcome, obstacle: Some(plan::ChangeObstacle::BrokerAssigns), ..planned }];
-        scene.advice()[0].text().contains("The load is uneven")
+        advice_text(&scene.advice()[0]).contains("The load is uneven")
     });
     assert_eq!(is_told, [false, true]);
 }
@@ -260,7 +260,7 @@ fn a_silent_member_is_not_restarted_if_one_record_explains_it_as_well() {
     let mut scene = overloaded();
     let silent = Silence::Silent { silent: seconds(300), patience: seconds(60) };
     scene.finds(Verdict::Stopped, Severity::Critical, silent, 0);
-    let action = |scene: &Scene| scene.advice()[0].cause_and_action_summary(ToString::to_string).1;
+    let action = |scene: &Scene| advice::step(&scene.advice()[0]);
     let check_only = "Check the log or a thread dump of a: it hangs, or waits at offset 1000.";
     assert_eq!(action(&scene), check_only);
     scene.double_partitions();
@@ -341,7 +341,7 @@ fn owner_after_owner_at_one_offset_stays_the_cause_when_the_verdict_changes() {
         assert_eq!(scene.says("left_behind"), None);
         scene.extras.backlogs[1].new_owners = 3;
         assert!(
-            scene.advice()[0].text().starts_with("3 new owners have not moved t-1 past offset 1000"),
+            advice_text(&scene.advice()[0]).starts_with("3 new owners have not moved t-1 past offset 1000"),
             "{verdict:?}"
         );
     }
@@ -403,7 +403,10 @@ fn a_slowdown_of_few_members_is_no_proof_of_a_shared_limit() {
     scene.extras.kept_up_with = vec![Some(900.0); 4];
     assert_eq!(scene.remedies(), ["where_to_look"]);
     assert_eq!(causes(&scene), ["shared_limit", "slow_member"]);
-    assert!(scene.advice()[0].text().starts_with("2 of 4 members are late, and their speed fell from 1.8k/s to 1k/s."));
+    assert!(
+        advice_text(&scene.advice()[0])
+            .starts_with("2 of 4 members are late, and their speed fell from 1.8k/s to 1k/s.")
+    );
     scene.extras.backlogs.extend_from_within(..1);
     assert_eq!(scene.remedies(), ["shared_limit"]);
 }
@@ -416,7 +419,7 @@ fn an_unknown_cause_has_suspects_that_fit_where_the_backlog_is() {
     assert_eq!(causes(&scene), ["shared_limit", "more_members"]);
     scene.extras.backlogs[0] = Backlog::default();
     assert_eq!(causes(&scene), ["slow_member", "skewed_lag"]);
-    assert!(scene.advice()[0].text().contains("Check whether b is slower than its peers"));
+    assert!(advice_text(&scene.advice()[0]).contains("Check whether b is slower than its peers"));
 }
 
 #[test]

@@ -62,7 +62,7 @@ fn a_short_absence_needs_a_longer_session() {
     assert!(said.starts_with("Raise session.timeout.ms to 1m30s (now 45s): pay-1 lost the session 2 times"), "{said}");
     assert!(said.ends_with("instead. A restarted member also needs a group.instance.id of its own."), "{said}");
     scene.extras.program = "connect".parse().unwrap();
-    assert!(!scene.advice()[0].text().contains("instance"), "all tasks would get the same id");
+    assert!(!advice_text(&scene.advice()[0]).contains("instance"), "all tasks would get the same id");
     (scene.extras.program, scene.kind) = (Program::JAVA, GroupKind::Consumer);
     assert!(scene.says("session_timeout").unwrap().contains("First raise the brokers'"));
     assert_eq!(scene.value("consumer.session.timeout.ms").as_deref(), Some("90000"));

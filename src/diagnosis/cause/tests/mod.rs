@@ -32,6 +32,8 @@ use crate::diagnosis::tuning::COMPLETE;
 use crate::diagnosis::verdict::{Finding, Judgement, Reason};
 use crate::diagnosis::view::GroupView;
 use crate::model::{FetchQuota, GroupKind, MemberLog, TopicSet, Wall, millis};
+use crate::output::look::Look;
+use crate::output::wording::advice::{self, text as advice_text};
 use rows::{Member, Partition, Plan};
 
 const NOW: i64 = 100 * 3_600_000;
@@ -223,10 +225,11 @@ impl Scene {
         );
         let forecast = LagForecast { drain_time: self.drain, plan_options: &options, slow_member: self.slow_member };
         let all = Case::new(&group, &context, self.extras.program, forecast, self).advise();
-        for (_, action) in all.iter().map(|advice| advice.cause_and_action_summary(ToString::to_string)) {
+        for action in all.iter().map(advice::step) {
             assert!(!action.contains(". ") && action.len() <= 2 * 74, "not one sentence of two lines: {action}");
         }
         all.iter().for_each(assert_parses);
+        all.iter().for_each(assert_has_words);
         all
     }
 
@@ -245,7 +248,7 @@ impl Scene {
         for name in figures.keys().map(String::as_str).filter(|name| *name != "alternative").chain(named) {
             assert!(row.contains(&format!("`{name}`")), "{name} is not in the row of {remedy}: {row}");
         }
-        Some(given.text().to_owned())
+        Some(advice_text(&given))
     }
 
     /// The value for a setting.
@@ -255,9 +258,20 @@ impl Scene {
     }
 }
 
+/// Not every cause has a sentence in the present, so a detector must not leave a place for one that has none.
+fn assert_has_words(advice: &Advice) {
+    assert_eq!(advice::why(advice, &Look::plain()).is_some(), advice.has_own_why(), "{advice:?}");
+    for passage in &advice.found.full_text {
+        let Passage::Cause(_) = passage else { continue };
+        let alone = Advice { found: Found { full_text: vec![passage.clone()], ..Found::default() }, ..advice.clone() };
+        assert_ne!(advice_text(&alone), "", "{passage:?}");
+    }
+}
+
 /// lagtop accepts the commands and the configuration that it prints.
 fn assert_parses(advice: &Advice) {
-    let quoted = advice.text().split('`').skip(1).step_by(2);
+    let text = advice_text(advice);
+    let quoted = text.split('`').skip(1).step_by(2);
     let commands = quoted.chain(advice.command()).chain(advice.check_command());
     for command in commands.filter(|command| command.starts_with("lagtop ")) {
         let parsed = crate::cli::args::Args::try_parse_from(shlex::split(command).unwrap());
@@ -315,7 +329,10 @@ fn screens_may_shorten_names() {
     let name = Name::new("payments-of-the-whole-world");
     let advice =
         Advice { remedy: "", source: "", found: Found::new(format!("{name}-3 is hot")).with_names_to_shorten([&name]) };
-    assert_eq!(advice.shortened(|name| name.raw()[..8].to_owned()), "payments-3 is hot");
+    assert_eq!(
+        advice::shortened(&advice, advice_text(&advice), |name| name.raw()[..8].to_owned()),
+        "payments-3 is hot"
+    );
 }
 
 #[test]

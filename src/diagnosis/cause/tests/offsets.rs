@@ -33,7 +33,7 @@ fn a_reset_says_what_is_lost() {
     scene.finds(Verdict::Stalled, Severity::Warn, Position::PastEnd { by: 5 }, 0);
     let said = scene.says("past_end").unwrap();
     assert!(said.contains("--to-earliest reads 1k records again, --to-latest skips them"), "{said}");
-    let (why, _) = scene.advice()[0].cause_and_action_summary(ToString::to_string);
+    let why = advice::why(&scene.advice()[0], &Look::plain());
     assert!(why.unwrap().starts_with("The log of t-0 was recreated or truncated"));
     scene.partitions[0].start = None;
     assert_eq!(scene.says("past_end"), None, "what would be lost is not known");
@@ -86,7 +86,7 @@ fn a_lone_member_that_keeps_rejoining_at_one_commit_points_to_a_record() {
         0,
     );
     let blames_record =
-        |scene: &Scene| scene.advice()[0].text().contains("a record that fails, from offset 1000 of t-0");
+        |scene: &Scene| advice_text(&scene.advice()[0]).contains("a record that fails, from offset 1000 of t-0");
     assert!(!blames_record(&scene), "the other member may make the storm");
     scene.members.truncate(1);
     scene.partitions.truncate(1);

@@ -8,6 +8,7 @@ use crate::diagnosis::cause::catalog::{AWAIT_EFFECT, BACKLOG_DRAINING, PARTITION
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::view::GroupView;
 use crate::model::At;
+use crate::output::wording::advice;
 
 /// Each sample keeps a view of the group, and its advice takes several plans to compute.
 const MAX_SAMPLES: usize = 16;
@@ -63,8 +64,7 @@ impl Trouble {
     /// The first sampled time at which lagtop gave the step of the typical moment.
     pub(super) fn first_advised_at(&self) -> Option<At> {
         *self.first_advised_at.get_or_init(|| {
-            let step =
-                |moment: &Moment| Some(moment.group.advice().first()?.cause_and_action_summary(ToString::to_string).1);
+            let step = |moment: &Moment| moment.group.advice().first().map(advice::step);
             let typical = self.typical()?;
             let mut earlier = self.samples.iter().take_while(|moment| moment.at < typical.at);
             let typical_step = step(typical);

@@ -11,6 +11,7 @@ use crate::diagnosis::forecast::rounded;
 use crate::diagnosis::rebalances::Change;
 use crate::model::calendar::rfc3339;
 use crate::model::{Name, millis};
+use crate::output::wording::advice;
 
 #[derive(Debug, Serialize)]
 pub(super) struct AdviceRow {
@@ -44,7 +45,7 @@ struct SettingRow {
 pub(super) fn row(advice: &Advice) -> AdviceRow {
     AdviceRow {
         remedy: advice.remedy,
-        text: advice.text().to_owned(),
+        text: advice::text(advice),
         settings: advice.found.settings.iter().map(setting).collect(),
         configuration: advice.suggested_config_lines().map(str::to_owned),
         check_command: advice.check_command().map(str::to_owned),

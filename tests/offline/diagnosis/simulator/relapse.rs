@@ -2,6 +2,7 @@
 
 use fastrand::Rng;
 use lagtop::internal::diagnosis::{Advice, GroupView, Verdict};
+use lagtop::internal::report::advice_text;
 
 use super::{CommitStyle, Simulation};
 
@@ -20,7 +21,7 @@ fn healthy_group(seed: u64) -> (Simulation, f64) {
 }
 
 fn is_wait(group: &GroupView) -> bool {
-    group.advice().first().is_some_and(|advice| advice.text().contains("Wait"))
+    group.advice().first().is_some_and(|advice| advice_text(advice).contains("Wait"))
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -133,7 +134,7 @@ impl UselessFix {
         let (polls, interval) = (simulation.watch(900), simulation.poll_seconds);
         let repeated = (1..).zip(&polls).find_map(|(poll, group)| {
             let step = group.advice().first().filter(|advice| setback.is_fix(advice))?;
-            Some((poll * interval, step.text().to_owned()))
+            Some((poll * interval, advice_text(step)))
         });
         let waited_seconds = polls.iter().filter(|group| is_wait(group)).count() as i64 * interval;
         Some(Self { _seed: seed, setback, repeated, waited_seconds })
@@ -156,7 +157,7 @@ impl Setback {
     }
 
     fn is_fix(self, advice: &Advice) -> bool {
-        let step = advice.text();
+        let step = advice_text(advice);
         match self {
             Self::StuckAgain | Self::HangsAgain => {
                 ["restart that member", "restart it"].iter().any(|it| step.contains(it))

@@ -4,6 +4,7 @@ use lagtop::assign::Assignor;
 use lagtop::internal::diagnosis::{DRAIN_WITHIN, GroupView, Monitor, Question, Severity, View, what_if};
 use lagtop::internal::frame::{Frame, Hello, Stamped};
 use lagtop::internal::model::{At, Zone};
+use lagtop::internal::report::advice_text;
 use lagtop::internal::tui::picture::{self, Shot};
 use lagtop::internal::tui::{Charset, Look, Theme};
 use serde_json::Value;
@@ -90,7 +91,9 @@ fn watch(group: &mut SkewedGroup) -> View {
         if seen.judgement.severity > Severity::Warn {
             fine_at = now;
         }
-        if now >= fine_at + PAGED_AFTER && seen.advice().first().is_some_and(|it| !it.text().contains("next commits")) {
+        if now >= fine_at + PAGED_AFTER
+            && seen.advice().first().is_some_and(|it| !advice_text(it).contains("next commits"))
+        {
             break;
         }
         group.pools.iter_mut().for_each(|pool| pool.run(interval));
