@@ -165,7 +165,10 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
     });
     let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
     let hash = group.has_metadata_news().then(|| hash_note(group, cx));
-    let cause = (!cx.is_print).then(|| cause(group)).flatten().map(|words| Note::new(plain, words));
+    let cause = (!cx.is_print).then(|| cause(group)).flatten().map(|words| Note {
+        style: plain,
+        wordings: vec![words.to_owned(), words.replace("slow deployment", "deployment")],
+    });
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
     let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
         style: if group.is_in_live_trouble() { cx.look.style(Role::Warn) } else { plain },
@@ -183,10 +186,13 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
         let short = words.replace(" members", "");
         Note { style: plain, wordings: vec![words, short] }
     });
-    [old, lost, storm, idle, hash, deadline, found_stopped, cause, silence, reason, grows, excuse, migration]
-        .into_iter()
-        .flatten()
-        .collect()
+    // The column makes room for all notes up to the last highlight. A storm is its own cause, as far as a row can tell.
+    let is_critical = group.judgement.severity == Severity::Critical && old.is_none();
+    let is_cause_first = is_critical && storm.is_none() && (idle.is_some() || hash.is_some());
+    let (first_cause, cause) = if is_cause_first { (cause, None) } else { (None, cause) };
+    let first = [old, lost, first_cause, storm, idle, hash];
+    let rest = [deadline, found_stopped, cause, silence, reason, grows, excuse, migration];
+    first.into_iter().chain(rest).flatten().collect()
 }
 
 /// When a group in trouble begins to lose records, if that is within the hour.

@@ -7,7 +7,6 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 use crate::diagnosis::rank::{Severity, Verdict};
-use crate::diagnosis::tuning::FREQUENT_REBALANCES_PER_HOUR;
 use crate::diagnosis::view::{Fold, GroupHealthCounts, GroupView, NO_GROUPS, TallyPart};
 use crate::model::GroupState;
 use crate::output::look::text;
@@ -31,19 +30,19 @@ use crate::output::wording::verdict::ShownVerdict;
 
 /// From this width on, the main figures come before the other columns.
 const WITH_MAIN_FIGURES: u16 = 120;
-/// The priorities from that width on. The first is left out unless that column has a highlight that the notes lack.
+/// The priorities from that width on. The first is left out unless a row's highlights need the room of the trend.
 static MAIN_FIGURES: [(&str, Priority); 5] = [
+    ("trend", Priority::AfterNames(0)),
     ("rebalances", Priority::Essential(4)),
     (PLAN_COLUMN, Priority::Essential(5)),
-    ("rebalances", Priority::AfterNames(0)),
-    ("drains", Priority::AfterNames(1)),
-    ("members", Priority::AfterNames(2)),
+    ("drains", Priority::Essential(6)),
+    ("members", Priority::AfterNames(1)),
 ];
 /// From this width on, one row can show all three highlights beside its time lag.
 const WITH_ALL_HIGHLIGHTS: u16 = 80;
 /// The priorities while a row needs that room. The time lag says more than the lag in records.
 static LAG_GIVES_WAY: [(&str, Priority); 1] = [("lag", Priority::Optional(0))];
-/// What names keep from that width on. It holds the last two parts of most dotted names.
+/// What names keep beside the main figures, unless highlights need the room. It holds the last two parts of most dotted names.
 const LEAST_NAME_WIDTH: usize = 28;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, state: &State) {
@@ -113,15 +112,21 @@ fn trend_and_notes(columns: &[Placed]) -> Option<[Placed; 2]> {
     columns.last_chunk().copied().filter(is_pair)
 }
 
-/// Whether the highlights of a row would be cut, even with the room of its trend.
-fn cuts_highlights(table: &Listed<'_, Groups>, state: &State) -> bool {
+/// How many cells the highlights of a row would lack, even with the room of its trend.
+fn missing_room_for_highlights(table: &Listed<'_, Groups>, state: &State) -> usize {
     let (context, screen) = (table.context(), Rect::new(0, 0, state.size.0, state.size.1));
     let highlighted = table.rows.iter().filter(|shown| shown.row.group.is_highlighted());
     let needed = highlighted.map(|shown| notes::width_for_highlights(shown.row, &shown.context(&context))).max();
-    needed.is_some_and(|needed| {
-        trend_and_notes(&table.fit(Frames::at(state.size).inner(screen).width))
-            .is_some_and(|[trend, notes]| notes.x + notes.width - trend.x < needed)
-    })
+    let Some(needed) = needed else { return 0 };
+    let columns = table.fit(Frames::at(state.size).inner(screen).width);
+    let room = match (trend_and_notes(&columns), columns.last()) {
+        (Some([trend, notes]), _) => notes.x + notes.width - trend.x,
+        (None, Some(last)) if state.size.0 >= WITH_MAIN_FIGURES && Groups::COLUMNS[last.index].name == "notes" => {
+            last.width
+        }
+        _ => return 0,
+    };
+    needed.saturating_sub(room)
 }
 
 fn draw_folded_row(canvas: &mut Canvas<'_>, row: Rect, fold: Fold, state: &State) {
@@ -167,8 +172,14 @@ pub(super) fn table(state: &State) -> Listed<'_, Groups> {
     let rows = state.groups.visible();
     let groups = rows.filter_map(|(_, index, selected)| Some((listed(state.view.groups.get(index)?), selected)));
     let mut table = table_of(state, groups);
-    if (WITH_ALL_HIGHLIGHTS..WITH_MAIN_FIGURES).contains(&state.size.0) && cuts_highlights(&table, state) {
+    if state.size.0 < WITH_ALL_HIGHLIGHTS || missing_room_for_highlights(&table, state) == 0 {
+        return table;
+    }
+    if state.size.0 < WITH_MAIN_FIGURES {
         table.priorities = &LAG_GIVES_WAY;
+    } else {
+        table.priorities = &MAIN_FIGURES;
+        table.least_name_width = LEAST_NAME_WIDTH.saturating_sub(missing_room_for_highlights(&table, state));
     }
     table
 }
@@ -195,11 +206,7 @@ pub(super) fn table_of<'a>(
         Listed::new(state, groups.into_iter().map(row)).of_list(Focus::Groups, state.group_sort, Some(Table::Groups));
     table.field = Some(Field::Group);
     if state.size.0 >= WITH_MAIN_FIGURES {
-        let rebalances_often = state.view.groups.iter().any(|group| {
-            group.rebalances.frequency.per_hour >= FREQUENT_REBALANCES_PER_HOUR
-                && group.rebalance_count_in_storm().is_none()
-        });
-        table.priorities = &MAIN_FIGURES[usize::from(!rebalances_often)..];
+        table.priorities = &MAIN_FIGURES[1..];
         table.least_name_width = LEAST_NAME_WIDTH;
     }
     table

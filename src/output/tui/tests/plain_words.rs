@@ -21,9 +21,9 @@ impl Bench {
 #[test]
 fn real_names_leave_room_for_the_main_figures_and_short_details() {
     let mut bench = with_real_names(LARGE, (120, 40));
-    bench.assert_shows(&["10 MIN", "BALANCE BY LAG", "audit-archiver-eu-west-1.v1"]);
+    bench.assert_shows(&["DRAINS", "BALANCE BY LAG", "audit-archiver-eu-west-1.v1"]);
     assert!(bench.line_with("fraud-scoring").contains("8 rebalances"), "{}", bench.text());
-    assert!(bench.line_with("reconciler.v2").contains("hash changed, stuck offset"), "{}", bench.text());
+    assert!(bench.line_with("reconciler.v2").contains("stuck offset, hash changed"), "{}", bench.text());
     let titles = with_real_names(LARGE, (160, 40)).line_with("GROUP");
     assert!(["DRAINS", "MEMBERS", "REBAL/h"].iter().all(|title| titles.contains(title)), "{titles}");
 

@@ -44,14 +44,27 @@ fn names_come_before_optional_columns_and_never_look_alike() {
 }
 
 #[test]
-fn at_120_columns_names_come_before_members_and_drain_times() {
+fn at_120_columns_the_list_has_drain_times_beside_the_highlights() {
     bench((120, 36)).assert_shows(&[
-        "notifications.email-sender.v1 ",
-        "orders.audit-archiver-eu-west-1.v1",
-        "10 MIN",
+        "REBAL/h",
+        "audit-archiver-eu-west-1.v1",
+        "DRAINS",
         "BALANCE BY LAG",
         "6 rebalances, hash changed",
     ]);
+}
+
+#[test]
+fn a_critical_row_shows_its_cause_beside_a_highlight() {
+    let mut view = VIEW.clone();
+    let changed = incident::metadata_view().group(&Name::new("orders-enrich")).cloned().unwrap();
+    let group = Arc::make_mut(view.groups.iter_mut().find(|group| group.id.raw() == LARGE).unwrap());
+    (group.metadata, group.stored_hash) = (Arc::clone(&changed.metadata), changed.stored_hash);
+    for size in [(80, 24), (120, 36), (160, 48)] {
+        let bench = Bench::with(view.clone(), size);
+        let row = bench.lines()[3..12].iter().find(|line| line.contains("ledger-writer.v2")).cloned().unwrap();
+        assert!(row.contains("slow member?, hash changed"), "{}", bench.text());
+    }
 }
 
 #[test]
