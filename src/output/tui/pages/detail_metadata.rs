@@ -32,18 +32,22 @@ pub(super) fn of_group(state: &State, group: &GroupView) -> Vec<Entry> {
     Entry::section("Topics", entries)
 }
 
-/// A topic with all that goes into its hash, if the group has one.
-pub(super) fn of_topic(state: &State, group: &GroupView, topic: &TopicMetadata) -> Entry {
-    let mut words = vec![plural(topic.partitions, "partition"), format!("replicas: {}", where_it_is(state, topic))];
-    words.extend(topic.id.map(|id| format!("id {}", print_id(id))));
-    if is_hashed(group) {
-        words.extend(topic.hash.map(|value| format!("hash {}", hash(value))));
-    }
-    if topic.presence == Presence::Gone {
-        words = vec![if topic.changed.is_some() { "deleted" } else { "deleted, or never created" }.to_owned()];
-    }
-    words.extend(topic.changed.as_ref().map(|change| format!("changed {} ago", duration(state.since(change.at)))));
-    Entry::new(topic.name.to_string(), words.join("; "))
+/// A topic's partitions and racks, and when they last changed.
+pub(super) fn shape(state: &State, topic: &TopicMetadata) -> String {
+    let shape = match topic.presence {
+        Presence::Gone if topic.changed.is_some() => "deleted".to_owned(),
+        Presence::Gone => "deleted, or never created".to_owned(),
+        _ => format!("{}; replicas: {}", plural(topic.partitions, "partition"), where_it_is(state, topic)),
+    };
+    shape
+        + &topic.changed.as_ref().map_or_default(|change| format!("; changed {} ago", duration(state.since(change.at))))
+}
+
+/// A topic's id, and its hash if the group has one.
+pub(super) fn identifiers(group: &GroupView, topic: &TopicMetadata) -> Option<String> {
+    let id = topic.id.map(|id| format!("id {}", print_id(id)));
+    let hash = topic.hash.filter(|_| is_hashed(group)).map(|value| format!("hash {}", hash(value)));
+    id.into_iter().chain(hash).reduce(|id, hash| format!("{id}; {hash}")).filter(|_| topic.presence != Presence::Gone)
 }
 
 /// Replicas that share one rack, and brokers whose rack is uncertain.

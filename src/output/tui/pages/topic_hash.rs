@@ -8,31 +8,46 @@ use crate::output::wording::hash_changes::{self, hash, is_hashed};
 
 pub(super) fn entries(state: &State, id: Option<&Name>) -> Vec<Entry> {
     let group = id.and_then(|id| state.view.group(id)).map(AsRef::as_ref);
-    let mut entries = Vec::new();
+    let (mut entries, mut hashes) = (Vec::new(), Vec::new());
     for change in hash_changes::changes(&state.view, group, &state.look).list {
         let time = change.time.map_or_default(|wall| state.look.zone.time(wall, state.wall()));
+        hashes.extend(change.hashes.into_iter().map(|hashes| Entry::new(time.clone(), hashes)));
         entries.push(Entry::new(time, change.sentence));
-        entries.extend(change.hashes.into_iter().map(|hashes| Entry::new("", hashes)));
     }
     if entries.is_empty() {
         entries.push(Entry::text("Nothing that lagtop knows of."));
     }
-    entries.extend(group.into_iter().flat_map(|group| topics(state, group)));
+    if let Some(group) = group {
+        entries.extend(topics(state, group));
+        hashes.extend(identifiers(group));
+    }
+    entries.extend(Entry::section(if group.is_none_or(is_hashed) { "Hashes and ids" } else { "Ids" }, hashes));
     entries
 }
 
 fn topics(state: &State, group: &GroupView) -> Vec<Entry> {
-    let metadata = &group.metadata;
     let (title, remark) = if is_hashed(group) {
-        let epoch = metadata.epoch.or(group.epoch).map_or_default(|epoch| format!(", in epoch {epoch}"));
-        let value = metadata.stored.or(metadata.computed).map(|value| format!(" {}{epoch}", hash(value)));
-        (format!("What goes into its hash{}", value.unwrap_or_default()), detail_metadata::doubt(state, group))
+        ("What goes into its hash", detail_metadata::doubt(state, group))
     } else {
         let remark = "A classic group has no hash. Its clients rejoin when a topic gets more partitions";
-        ("Its topics".to_owned(), Some(remark.to_owned()))
+        ("Its topics", Some(remark.to_owned()))
     };
     let mut entries = vec![Entry::title(title)];
     entries.extend(remark.map(|remark| Entry::text(format!("{remark}."))));
-    entries.extend(metadata.topics.iter().map(|topic| detail_metadata::of_topic(state, group, topic)));
+    let topics = group.metadata.topics.iter();
+    entries.extend(topics.map(|topic| Entry::new(topic.name.to_string(), detail_metadata::shape(state, topic))));
     entries
+}
+
+/// The figures to compare with a broker's log.
+fn identifiers(group: &GroupView) -> impl Iterator<Item = Entry> {
+    let metadata = &group.metadata;
+    let epoch = metadata.epoch.or(group.epoch).map_or_default(|epoch| format!(", in epoch {epoch}"));
+    let own = metadata.stored.or(metadata.computed).filter(|_| is_hashed(group));
+    let own = own.map(|value| Entry::new("this group", format!("hash {}{epoch}", hash(value))));
+    let topics = metadata.topics.iter();
+    own.into_iter().chain(
+        topics
+            .filter_map(|topic| Some(Entry::new(topic.name.to_string(), detail_metadata::identifiers(group, topic)?))),
+    )
 }
