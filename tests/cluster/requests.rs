@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Stdio;
+use std::time::Instant;
 
 use ::lagtop::internal::frame::Settings;
 
@@ -113,10 +114,15 @@ fn only_requests_that_read() {
         members.pop();
         collector.poll();
     }
-    // A new leader epoch makes the client check whether the records it has read are still there.
-    kafka.stop_broker(1);
-    kafka.start_broker(1, &[]);
+    // A new leader epoch makes the client check whether the records it has read are still there. A reader that is new, or
+    // has read nothing yet, has nothing to check, so the epoch may have to change again.
+    let mut restarted: Option<Instant> = None;
     wait_until("the leader epochs to be asked", DEADLINE, || {
+        if restarted.is_none_or(|at| at.elapsed() > DEADLINE / 3) {
+            kafka.stop_broker(1);
+            kafka.start_broker(1, &[]);
+            restarted = Some(Instant::now());
+        }
         collector.poll();
         if plain.requests().contains_key(&23) { Ok(()) } else { Err("not yet") }
     });
