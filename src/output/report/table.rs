@@ -79,7 +79,7 @@ impl<'a> Snapshot<'a> {
             let text = advice::text(advice);
             // A command stays on one line, so that it can be copied.
             let has_command = advice.command().is_some_and(|command| text.contains(command));
-            paragraph(&format!("advice for {}: {text}", group.id), width.filter(|_| !has_command))
+            paragraph(&format!("advice for {}: {text}", group.id), if has_command { None } else { width })
         };
         self.advice().map(line).collect()
     }

@@ -118,7 +118,7 @@ pub(super) fn read(
     let profiles = Vec::from_iter(known).join(", ");
     // Many applications get their brokers from the environment, and `-b` stands in for that. But a file that says
     // nothing about Kafka is the wrong one, and a part that lagtop did not follow may have the TLS settings.
-    let uses_kafka = !application.entries.is_empty() || unfollowed::has_binder(&environment);
+    let uses_kafka = !application.entries.is_empty() || unfollowed::binder_names(&environment).next().is_some();
     let is_completed = overrides.servers && uses_kafka && doubts.is_empty() && !misses_all;
     if !is_completed && !application.entries.iter().any(|entry| is_connection(&entry.key)) {
         return Err(if let Some(doubt) = doubts.into_iter().next() {

@@ -79,16 +79,15 @@ fn if_enabled(name: &'static str, environment: &Environment<'_>) -> Option<Sprin
     (!environment.resolve(&setting).is_ok_and(|it| is_off(&it))).then(|| setting.not_followed(name))
 }
 
-/// Whether the application talks to Kafka through a binder.
-pub(super) fn has_binder(environment: &Environment<'_>) -> bool {
-    environment.below(STREAM).any(|(name, _)| name.contains("kafka."))
+/// The names of a Kafka binder's settings in the application's files, without [`STREAM`].
+pub(super) fn binder_names<'a>(environment: &'a Environment<'_>) -> impl Iterator<Item = &'a str> {
+    environment.below(STREAM).map(|(name, _)| name).filter(|name| name.contains("kafka."))
 }
 
 /// The first setting of a Kafka binder that does more than repeat `spring.kafka`, and that `-b` does not replace.
 fn other_binder(environment: &Environment<'_>, bound: &Bound, overrides: Overrides<'_>) -> Option<SpringError> {
-    let in_files = environment.below(STREAM).map(|(name, _)| name);
-    let names = in_files.chain(["kafka.binder.brokers", "kafka.streams.binder.brokers"]);
-    names.filter(|name| name.contains("kafka.")).find_map(|name| {
+    let mut names = binder_names(environment).chain(["kafka.binder.brokers", "kafka.streams.binder.brokers"]);
+    names.find_map(|name| {
         let key = if name.ends_with("brokers") || name.contains("bootstrap") {
             (!overrides.servers).then_some(SERVERS)?
         } else {

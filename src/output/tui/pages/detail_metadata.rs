@@ -45,9 +45,14 @@ pub(super) fn shape(state: &State, topic: &TopicMetadata) -> String {
 
 /// A topic's id, and its hash if the group has one.
 pub(super) fn identifiers(group: &GroupView, topic: &TopicMetadata) -> Option<String> {
-    let id = topic.id.map(|id| format!("id {}", print_id(id)));
-    let hash = topic.hash.filter(|_| is_hashed(group)).map(|value| format!("hash {}", hash(value)));
-    id.into_iter().chain(hash).reduce(|id, hash| format!("{id}; {hash}")).filter(|_| topic.presence != Presence::Gone)
+    if topic.presence == Presence::Gone {
+        return None;
+    }
+    let mut words = Vec::from_iter(topic.id.map(|id| format!("id {}", print_id(id))));
+    if is_hashed(group) {
+        words.extend(topic.hash.map(|value| format!("hash {}", hash(value))));
+    }
+    (!words.is_empty()).then(|| words.join("; "))
 }
 
 /// Replicas that share one rack, and brokers whose rack is uncertain.

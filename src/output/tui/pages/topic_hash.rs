@@ -40,14 +40,18 @@ fn topics(state: &State, group: &GroupView) -> Vec<Entry> {
 }
 
 /// The figures to compare with a broker's log.
-fn identifiers(group: &GroupView) -> impl Iterator<Item = Entry> {
+fn identifiers(group: &GroupView) -> Vec<Entry> {
     let metadata = &group.metadata;
-    let epoch = metadata.epoch.or(group.epoch).map_or_default(|epoch| format!(", in epoch {epoch}"));
-    let own = metadata.stored.or(metadata.computed).filter(|_| is_hashed(group));
-    let own = own.map(|value| Entry::new("this group", format!("hash {}{epoch}", hash(value))));
-    let topics = metadata.topics.iter();
-    own.into_iter().chain(
-        topics
-            .filter_map(|topic| Some(Entry::new(topic.name.to_string(), detail_metadata::identifiers(group, topic)?))),
-    )
+    let mut entries = Vec::new();
+    if is_hashed(group)
+        && let Some(value) = metadata.stored.or(metadata.computed)
+    {
+        let epoch = metadata.epoch.or(group.epoch).map_or_default(|epoch| format!(", in epoch {epoch}"));
+        entries.push(Entry::new("this group", format!("hash {}{epoch}", hash(value))));
+    }
+    for topic in &metadata.topics {
+        entries
+            .extend(detail_metadata::identifiers(group, topic).map(|words| Entry::new(topic.name.to_string(), words)));
+    }
+    entries
 }
