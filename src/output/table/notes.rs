@@ -120,10 +120,12 @@ pub(crate) fn cell(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     (1..=notes.len()).rev().find_map(showing).or_else(first).unwrap_or_default()
 }
 
-/// The width at which the row shows its highlights, and the notes before them.
+/// The width at which the row shows its highlights and its critical notes, and the notes before them.
 pub(crate) fn width_for_highlights(row: GroupRow<'_>, cx: &CellContext<'_>) -> usize {
     let notes = notes(row, cx);
-    let shown = notes.iter().rposition(|note| note.style == cx.look.style(Role::Highlight)).map_or(0, |last| last + 1);
+    let needs_room =
+        |note: &Note| [Role::Highlight, Role::Critical].map(|role| cx.look.style(role)).contains(&note.style);
+    let shown = notes.iter().rposition(needs_room).map_or(0, |last| last + 1);
     joined_width(notes[..shown].iter().filter_map(|note| note.wordings.last()))
 }
 
@@ -186,13 +188,12 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
         let short = words.replace(" members", "");
         Note { style: plain, wordings: vec![words, short] }
     });
-    // The column makes room for all notes up to the last highlight. A storm is its own cause, as far as a row can tell.
+    // The column makes room for all notes up to the last highlight, or up to a deadline in a critical row.
+    let (causes, news) = (vec![found_stopped, cause], vec![storm, idle, hash, deadline]);
     let is_critical = group.judgement.severity == Severity::Critical && old.is_none();
-    let is_cause_first = is_critical && storm.is_none() && (idle.is_some() || hash.is_some());
-    let (first_cause, cause) = if is_cause_first { (cause, None) } else { (None, cause) };
-    let first = [old, lost, first_cause, storm, idle, hash];
-    let rest = [deadline, found_stopped, cause, silence, reason, grows, excuse, migration];
-    first.into_iter().chain(rest).flatten().collect()
+    let (first, second) = if is_critical { (causes, news) } else { (news, causes) };
+    let rest = [silence, reason, grows, excuse, migration];
+    [old, lost].into_iter().chain(first).chain(second).chain(rest).flatten().collect()
 }
 
 /// When a group in trouble begins to lose records, if that is within the hour.
