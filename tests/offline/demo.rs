@@ -257,7 +257,7 @@ fn each_caption_of_the_tour_fits_its_screen_in_every_second() {
             let screen = picture::plain(&buffer);
             missing.retain(|(says, _)| !screen.contains(says));
             assert!(!(screen.contains("A broker came back") && screen.contains("is down")), "{second} s: {screen}");
-            assert!(!screen.contains("Do    Wait"), "{second} s: {screen}");
+            assert!(!screen.contains("Do    Wait") && !screen.contains("Cause unknown"), "{second} s: {screen}");
             let unproven = all.iter().filter(|(says, shows)| screen.contains(says) && !screen.contains(shows));
             contradicted.extend(unproven.map(|(says, _)| (second, state.size, *says)));
         }

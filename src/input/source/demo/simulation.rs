@@ -113,7 +113,6 @@ impl Simulation {
                     follow(group, slot, event, &mut around);
                 }
             }
-            Happening::Speed(name, speed) => named(groups, name).into_iter().for_each(|group| group.speed = speed),
             Happening::Partition(name, number, event) => {
                 let topic = cluster.topics.iter_mut().find(|topic| topic.role.name == name);
                 let logs = topic.into_iter().flat_map(|topic| topic.logs.iter_mut().enumerate());

@@ -96,8 +96,6 @@ impl Step {
 pub(super) enum Happening {
     /// Something happens to a client of a group. The first one has the number 0.
     Client(&'static str, u32, ClientEvent),
-    /// The members of a group now process this many records per second each.
-    Speed(&'static str, i64),
     /// Something happens to a partition of a topic, or to all of them.
     Partition(&'static str, Option<usize>, PartitionEvent),
     /// A topic gets this many more partitions.

@@ -1,5 +1,6 @@
 use super::ClientEvent::Starts;
-use super::Happening::{Client, Speed};
+use super::Happening::{Client, Partition};
+use super::PartitionEvent::Receives;
 use super::{Caption, Scene, at};
 
 /// Retention deletes records whether they were read or not.
@@ -10,15 +11,15 @@ pub(super) const SCENE: Scene = Scene {
     moment: (
         2,
         Caption {
-            says: "reports is so slow that events-daily is about to delete records that it has not read yet.",
+            says: "reports is so far behind that events-daily is about to delete records that it has not read yet.",
             shows: "group:reports",
         },
     ),
     steps: &[
-        // Since a deployment an hour ago, it reads only half of what is written.
-        at(-3550, &[Speed("reports", 68)]),
+        // Its one member reads 240 records a second, and the four partitions now receive 420.
+        at(-1750, &[Partition("events-daily", None, Receives(105))]),
         at(0, &[]).says(
-            "reports has been falling behind for an hour. events-daily keeps the newest 96k records of a partition...",
+            "reports has been falling behind since its input rose. events-daily keeps the newest 96k records of a partition...",
             "group:reports",
         ),
         at(15, &[]).says(
