@@ -12,7 +12,7 @@ use crate::diagnosis::cause::{Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::rebalances::{DepartedMember, DepartureCause};
-use crate::model::figures::{and_more, capital, duration, times};
+use crate::model::figures::{capital, duration};
 use crate::model::{GroupKind, Name, millis};
 
 /// The longest time that a member may be away for lagtop to advise a session timeout that outlasts it. A longer timeout
@@ -92,7 +92,6 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
     let value = timeout_with_margin(if case.kind == GroupKind::Consumer { 2 * busy } else { busy });
     let (name, batch_size) = (case.program.settings.poll_interval, case.program.settings.batch_size);
     let (worst_name, others) = (case.short_member_name(&gone.who), count_distinct_clients(&removed) - 1);
-    let who = format!("{worst_name}{}", and_more(others));
     let less = batch_size.map_or_else(|| "do less work per poll".to_owned(), |name| format!("lower {name}"));
     // Batches do not grow too large for all members at the same moment, unless a burst fills them all.
     let has_input_risen = case.produce_rate_rise_event().is_some();
@@ -117,22 +116,13 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
         let why = evictions(Eviction::DespiteRaisedLimit, Some(busy), Some(raised_to));
         Found::from_cause_and_action(why, format!("Take a thread dump, to see whether it hangs; if not, {less}"))
     } else if let Some(limit) = limit {
-        let (to, now, took) = (duration(value), duration(limit), duration(busy));
-        let (eviction, evidence) = if gone.why.verdict == DepartureCause::MissedRebalance {
-            (
-                Eviction::MissedRebalance,
-                format!("the broker removed {who}, which took up to {took} to join a rebalance"),
-            )
-        } else {
-            (Eviction::LatePoll, format!("{who} probably took up to {took} between two polls"))
-        };
+        let has_missed_rebalance = gone.why.verdict == DepartureCause::MissedRebalance;
+        let eviction = if has_missed_rebalance { Eviction::MissedRebalance } else { Eviction::LatePoll };
         let why = evictions(eviction, Some(busy), Some(limit));
         let found = match name {
-            Some(name) => Found::new(format!("Raise {name} to {to} (now {now}), or {less}: {evidence}."))
-                .with_cause_and_action_summary(why, format!("Raise {name} to {to}, or {less}"))
+            Some(name) => Found::from_cause_and_action(why, format!("Raise {name} to {}, or {less}", duration(value)))
                 .with_setting(Setting::with_minimum_duration(name, value).with_current_value(Some(millis(limit)))),
-            None => Found::new(format!("{}: {evidence}.", capital(&less)))
-                .with_cause_and_action_summary(why, capital(&less)),
+            None => Found::from_cause_and_action(why, capital(&less)),
         };
         with_time_to_join(case, found, value)
     } else {
@@ -145,16 +135,9 @@ pub(in crate::diagnosis::cause) fn slow_poll(case: &Case<'_>) -> Option<Found> {
         {
             return None;
         }
-        let times = times(rounds);
         let step = name.map_or_else(|| less.clone(), |name| format!("raise {name} or {less}"));
-        let mut found = Found::new(format!(
-            "Check the log of {who} for a poll timeout, then {step}: members left and came back {times}. Restarts can \
-             look the same."
-        ))
-        .with_cause_and_action_summary(
-            evictions(Eviction::Suspected { rounds }, None, None),
-            format!("If the log shows a poll timeout, {step}"),
-        );
+        let why = evictions(Eviction::Suspected { rounds }, None, None);
+        let mut found = Found::from_cause_and_action(why, format!("If the log shows a poll timeout, {step}"));
         found.settings.extend(name.map(Setting::without_value));
         if let Some(read_timeout) = case.program.settings.read_timeout {
             found = found

@@ -26,8 +26,8 @@ fn who_polls_too_late_needs_a_longer_interval_or_fewer_records() {
     let shorter = DepartureEvidence { back_after: Some(seconds(5)), ..slow() };
     scene.went("pay-2", DepartureCause::SlowPoll, &shorter);
     let said = scene.says("slow_poll").unwrap();
-    let expected = "Raise max.poll.interval.ms to 7m30s (now 5m), or lower max.poll.records: pay-1 and 1 more \
-                    probably took up to 6m12s between two polls.";
+    let expected = "pay-1 and 1 more probably took up to 6m12s between polls; limit 5m. Raise max.poll.interval.ms to \
+                    7m30s, or lower max.poll.records.";
     assert_eq!(said, expected);
     assert_eq!(scene.value("max.poll.interval.ms").as_deref(), Some("450000"));
     let hidden =
