@@ -486,11 +486,6 @@ impl ExplainedGroup {
 }
 
 impl PartitionView {
-    /// The partition's name in Kafka's usual form, such as `payments-3`.
-    pub(crate) fn name(&self) -> String {
-        format!("{}-{}", self.topic, self.partition)
-    }
-
     pub(super) fn at(&self, offset: i64) -> Location<'_> {
         Location { topic: &self.topic, partition: self.partition, offset }
     }

@@ -75,9 +75,9 @@ impl Cause {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct PartitionName(Name, i32);
 
-impl PartitionName {
-    pub(super) fn of(row: &PartitionView) -> Self {
-        Self(row.topic.clone(), row.partition)
+impl PartitionView {
+    pub(crate) fn name(&self) -> PartitionName {
+        PartitionName(self.topic.clone(), self.partition)
     }
 }
 

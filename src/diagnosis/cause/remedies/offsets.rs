@@ -11,7 +11,7 @@ use crate::diagnosis::cause::catalog::{
     COSTLY_RECORDS, PARTITION_LEFT_BEHIND, RESTARTS, SHARED_GROUP_ID, SILENT_MEMBERS, STUCK_RECORD,
 };
 use crate::diagnosis::cause::disturbance::{Disturbance, pending_disturbance};
-use crate::diagnosis::cause::figures::{OffsetCause, PartitionName, StopCause, StuckSign, Sum};
+use crate::diagnosis::cause::figures::{OffsetCause, StopCause, StuckSign, Sum};
 use crate::diagnosis::cause::symptoms::stop::{StuckCommit, still_stuck_partition};
 use crate::diagnosis::cause::{Answer, Case, Found, Setting};
 use crate::diagnosis::evidence::{PartitionLag, PartitionView};
@@ -163,7 +163,7 @@ pub(in crate::diagnosis::cause) fn commit_stuck_across_owners(case: &Case<'_>) -
         return None;
     }
     let owners = row.signs.new_owners.into();
-    let why = StopCause::StuckAcrossOwners { partition: PartitionName::of(row), offset: row.commit?, owners };
+    let why = StopCause::StuckAcrossOwners { partition: row.name(), offset: row.commit?, owners };
     let action = "Read the logs of the members that left: they fail at a record, or are restarted";
     Some(
         Found::from_cause_and_action(why, action)
@@ -214,7 +214,7 @@ pub(in crate::diagnosis::cause) fn commit_past_log_end(case: &Case<'_>) -> Optio
     let (finding, partition) = case.finding_and_worst_partition(&rules::PAST_END)?;
     let retained = retained_record_count(partition)?;
     let is_log_replaced = case.log_after_commit(partition).is_some() && !case.may_ignore_its_commits();
-    let name = PartitionName::of(partition);
+    let name = partition.name();
     let why =
         OffsetCause::PastEnd { partitions: finding.count, held: Sum(retained), worst: name.clone(), is_log_replaced };
     if is_log_replaced {

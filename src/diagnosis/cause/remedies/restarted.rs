@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::diagnosis::cause::catalog::STUCK_RECORD;
-use crate::diagnosis::cause::figures::{MembershipCause, PartitionName, RestoreSign, WaitCause};
+use crate::diagnosis::cause::figures::{MembershipCause, RestoreSign, WaitCause};
 use crate::diagnosis::cause::{Case, Found, Setting};
 use crate::diagnosis::rank::Severity;
 use crate::diagnosis::rebalances::{GroupEventKind, IdleReason};
@@ -37,7 +37,7 @@ pub(in crate::diagnosis::cause) fn wait_for_state_restore(case: &Case<'_>) -> Op
     let waiting: Vec<_> =
         late.filter(|partition| (1..MIN_CRASH_LOOP_OWNERS).contains(&partition.signs.new_owners.into())).collect();
     let sign = if let Some(first) = waiting.first() {
-        RestoreSign::NoCommit(PartitionName::of(first))
+        RestoreSign::NoCommit(first.name())
     } else {
         // The classic protocol does not show warm-up tasks, only a new member that got nothing.
         let warming = case.members.iter().find(|member| match member.idle {

@@ -7,7 +7,7 @@ use super::stop_timing::{all_stopped_at_once, commits_ended_with_deployment, sto
 use crate::diagnosis::cause::catalog::{
     COSTLY_RECORDS, LONG_BATCH, NO_READER_RULES, SHARED_BOTTLENECK, SILENT_MEMBERS, STUCK_RECORD, WHERE_TO_LOOK,
 };
-use crate::diagnosis::cause::figures::{Cause, PartitionName, SilenceSign, StopCause, Sum};
+use crate::diagnosis::cause::figures::{Cause, SilenceSign, StopCause, Sum};
 use crate::diagnosis::cause::{Answer, Case, Found, Setting, SupportingFactKind};
 use crate::diagnosis::evidence::PartitionView;
 use crate::diagnosis::rank::Severity;
@@ -33,7 +33,7 @@ pub(in crate::diagnosis::cause) fn no_commits_during_rebalance_storm(case: &Case
     if silent < 2 && usize::from(worst.signs.new_owners) < MIN_CRASH_LOOP_OWNERS && case.members.len() > 1 {
         return None;
     }
-    let sign = SilenceSign::KeepRejoining { worst: PartitionName::of(worst) };
+    let sign = SilenceSign::KeepRejoining { worst: worst.name() };
     let why = StopCause::SilentMembers { members: silent, member: None, host: None, sign };
     let action = format!(
         "Search {where_to_check} for a record that fails, from offset {} of {} on",
@@ -208,7 +208,7 @@ pub(super) fn advise_on_unassigned_new_partitions(case: &Case<'_>) -> Option<Fou
     let new: Vec<&PartitionView> = case.partitions.iter().filter(is_new).collect();
     let (first, reset) = (new.first()?, case.program.settings.offset_reset);
     let records: u128 = new.iter().filter_map(|partition| retained_record_count(partition)).sum();
-    let why = StopCause::NewPartitions { held: Sum(records), first: PartitionName::of(first), others: new.len() - 1 };
+    let why = StopCause::NewPartitions { held: Sum(records), first: first.name(), others: new.len() - 1 };
     if let Some(watch) = case.program.settings.watch_partitions {
         let action = format!("Set {watch} to true, and restart the members: they see no new partitions without it");
         let found = Found::from_cause_and_action(why, action)

@@ -2,7 +2,7 @@
 
 use crate::diagnosis::assessment::{BacklogTrend, FloorFinding, Lateness, PageReason, SeverityReason};
 use crate::diagnosis::cause::CauseProvenance;
-use crate::diagnosis::evidence::{PartitionView, TimeLagLimit};
+use crate::diagnosis::evidence::TimeLagLimit;
 use crate::diagnosis::tuning::RECOVERS_AFTER;
 use crate::diagnosis::view::{GroupView, View};
 use crate::model::At;
@@ -133,7 +133,8 @@ fn ground(group: &GroupView) -> String {
             format!("it catches up, but is not known to be done within {}", duration(within))
         }
         SeverityReason::UnprovenDrain(index) => {
-            let partition = group.partitions.get(index).map_or_else(|| "a partition".to_owned(), PartitionView::name);
+            let partition =
+                group.partitions.get(index).map_or_else(|| "a partition".to_owned(), |row| row.name().to_string());
             format!("it catches up, but the backlog of {partition} has not yet fallen clearly for a minute")
         }
         SeverityReason::Unexcused(_) => "records are late, and no harmless reason for that is known".to_owned(),
