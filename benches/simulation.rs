@@ -8,6 +8,7 @@ mod diagnosis {
     pub(crate) mod simulator;
 }
 
+use std::collections::BTreeSet;
 use std::num::NonZero;
 
 use diagnosis::simulator::follow::Followed;
@@ -102,6 +103,15 @@ fn advice(first: u64, count: u64) {
     first_cause("slow groups", &|fault| fault >= Fault::Overload);
     for kind in Fault::ALL {
         first_cause(&format!("{kind:?}"), &|fault| fault == kind);
+    }
+    let named = || followed.iter().filter(|it| !it.is_first_unknown);
+    for remedy in named().map(|it| it.steps[0]).collect::<BTreeSet<_>>() {
+        let first = || named().filter(|it| it.steps[0] == remedy);
+        row(
+            &format!("right when it is first: {remedy}"),
+            first().filter(|it| it.is_first_right).count(),
+            first().count(),
+        );
     }
     println!();
     for fault in followed.iter().filter(|it| it.named_by.is_none() || it.is_harmful || it.is_repeated) {

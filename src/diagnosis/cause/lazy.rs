@@ -8,7 +8,7 @@ use super::attempts::Attempt;
 use super::remedies::unexplained::generic_first_step;
 use super::shared_cause::SharedCause;
 use super::what_changed::{IncidentTimeline, TimelineEvent, TimelineEventKind};
-use super::{Advice, Case, CauseProvenance, CheckBeforeCure, LagForecast, Planner, lagtop_plan_command};
+use super::{Advice, Case, CheckBeforeCure, LagForecast, Planner, lagtop_plan_command};
 use crate::assign::Assignor;
 use crate::diagnosis::cause::ExplainedGroup;
 use crate::diagnosis::cause::catalog::{AWAIT_EFFECT, BROKER_TROUBLE, WHERE_TO_LOOK};
@@ -86,7 +86,7 @@ impl ExplainedGroup {
     fn has_measured_load_skew(&self) -> bool {
         let is_beside_skew = self.root_cause_advice().is_some_and(|cause| {
             let has_lost_coordinator = self.incident_timeline().is_some_and(IncidentTimeline::has_lost_coordinator);
-            cause.cause_provenance() == Some(CauseProvenance::Unknown)
+            cause.is_cause_unknown()
                 || cause.advised_option().is_some()
                 || (has_lost_coordinator
                     && (cause.is_from_remedy(&AWAIT_EFFECT) || cause.is_from_remedy(&BROKER_TROUBLE)))

@@ -263,6 +263,11 @@ impl Advice {
         self.found.cause_provenance
     }
 
+    /// Whether lagtop has looked for the cause, and has at most suspects.
+    pub fn is_cause_unknown(&self) -> bool {
+        self.cause_provenance() == Some(CauseProvenance::Unknown)
+    }
+
     /// The remedy of the likelier of two explanations, which JSON calls `cause`.
     pub fn likelier_cause(&self) -> Option<&'static str> {
         self.found.likelier_cause
@@ -314,9 +319,7 @@ impl Advice {
     /// Whether the advice names a cause that would remain under any other assignment. Advice to wait and an unknown
     /// cause do not rule out a plan.
     fn rules_out_reassignment(&self) -> bool {
-        self.rules_out_scaling()
-            && !self.is_from_remedy(&catalog::AWAIT_EFFECT)
-            && self.cause_provenance() != Some(CauseProvenance::Unknown)
+        self.rules_out_scaling() && !self.is_from_remedy(&catalog::AWAIT_EFFECT) && !self.is_cause_unknown()
     }
 
     pub(crate) fn has_own_why(&self) -> bool {

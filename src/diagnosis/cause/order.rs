@@ -191,7 +191,10 @@ impl Case<'_> {
         let standstill = Symptoms::of_stop(self);
         let of_table = || {
             let symptoms = standstill.clone().unwrap_or_else(|| Symptoms::of_moving_commits(self));
-            self.to_cause(self.to_advice(table::look_up(self, symptoms)?)?, CauseProvenance::Inferred)
+            // A pause that one long batch could explain has only suspects, whatever its remedy is called.
+            let provenance =
+                if symptoms.commits == Commits::Unknown { CauseProvenance::Unknown } else { CauseProvenance::Inferred };
+            self.to_cause(self.to_advice(table::look_up(self, symptoms)?)?, provenance)
         };
         let mut step = match (pending_disturbance(self), standstill.as_ref().map(|stop| (stop.commits, stop.scope))) {
             (Some(_), _) => wait()?,

@@ -7,7 +7,7 @@ use crate::diagnosis::assessment::{FloorFinding, PageReason, SeverityReason};
 use crate::diagnosis::cause::catalog::NO_INPUT;
 use crate::diagnosis::cause::figures::{Cause, SpeedCause, StopCause, WaitCause};
 use crate::diagnosis::cause::lag_rise::{LagRise, RiseCause};
-use crate::diagnosis::cause::{Advice, CauseProvenance, SupportingFactKind, generic_first_step};
+use crate::diagnosis::cause::{Advice, SupportingFactKind, generic_first_step};
 use crate::diagnosis::evidence::{Drain, TimeLag, TimeLagLimit};
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::tuning::COMPLETE;
@@ -234,7 +234,7 @@ fn origin_of_backlog(group: &GroupView, now: Option<Wall>, look: &Look) -> Optio
 /// Words the group's cause: in that cause's own sentence, or by the fact that it is about.
 fn take_why(group: &GroupView, facts: &mut Vec<(SupportingFactKind, String)>, look: &Look) -> Option<String> {
     let cause = group.root_cause_advice().or(advice::split(group).0.first());
-    let is_unknown = cause.and_then(Advice::cause_provenance) == Some(CauseProvenance::Unknown);
+    let is_unknown = cause.is_some_and(Advice::is_cause_unknown);
     let subject = match (cause.filter(|_| !is_unknown).map(Advice::supporting_fact_kind), group.judgement.verdict) {
         (Some(SupportingFactKind::Backlog), _) if verdict::is_quiet(group) => SupportingFactKind::Other,
         (Some(subject), _) => subject,

@@ -5,7 +5,7 @@ use super::Incident;
 use super::episode::Episode;
 use super::rebalances;
 use super::story::{Moment, Story};
-use crate::diagnosis::cause::CauseProvenance;
+use crate::diagnosis::cause::Advice;
 use crate::diagnosis::cause::lag_rise::RiseCause;
 use crate::diagnosis::rank::Verdict;
 use crate::model::Wall;
@@ -64,12 +64,7 @@ impl Incident {
             Verdict::Rewound => Some(format!("Its commits moved back in {}", place()?)),
             Verdict::Rebalancing => rebalances::sentence(self, story, episode),
             // lagtop has looked for a cause in vain, so the rise of the lag must not pass for one.
-            _ if group
-                .root_cause_advice()
-                .is_some_and(|cause| cause.cause_provenance() == Some(CauseProvenance::Unknown)) =>
-            {
-                Some(NO_CAUSE.to_owned())
-            }
+            _ if group.root_cause_advice().is_some_and(Advice::is_cause_unknown) => Some(NO_CAUSE.to_owned()),
             _ => None,
         }
     }
