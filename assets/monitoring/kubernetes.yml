@@ -26,7 +26,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: lagtop
-          image: lagtop:0.11.0
+          image: lagtop:0.12.0
           args:
             - exporter
             - --config=/etc/lagtop/config.toml
