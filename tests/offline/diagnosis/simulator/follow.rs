@@ -133,7 +133,6 @@ impl Followed {
                 followed.is_first_unknown = advice.is_cause_unknown();
                 followed.is_first_right = !followed.is_first_unknown && causes.contains(&step.as_str());
             }
-            if followed.steps.len() == 1
             let changes_offsets = advice.command().is_some_and(|command| command.starts_with("kafka-"));
             followed.is_harmful |=
                 (changes_offsets && !causes.contains(&advice.remedy)) || advice.remedy == "surplus_members";
