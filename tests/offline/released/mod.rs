@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::support::{lagtop, run};
 
-const RECORDINGS: [&str; 16] = [
+const RECORDINGS: [&str; 17] = [
     "0030ae0.frames",
     "266deeb.frames",
     "266deeb.lagtop",
@@ -30,6 +30,7 @@ const RECORDINGS: [&str; 16] = [
     "65be96d1.lagtop",
     "96762d89.frames",
     "96762d89.lagtop",
+    "d4495af4.lagtop",
 ];
 /// The moment of a8913ff.lagtop that its plan shows.
 const A8913FF_AT: &str = "05:23:20 UTC";
@@ -154,6 +155,7 @@ fn a_saved_plan_opens_with_every_json_path() {
         ("86d01158", "mail-send", "-0s"),
         ("65be96d1", "checkout-payments", "-0s"),
         ("96762d89", "billing", "-0s"),
+        ("d4495af4", "audit", "-0s"),
     ] {
         let (file, recording) = (format!("{release}.plan.json"), path(&format!("{release}.lagtop")));
         let plan = run(&mut lagtop(&["plan", "--input", &path(&file), "--format", "json"])).json();
