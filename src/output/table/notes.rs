@@ -7,9 +7,9 @@ use ratatui::style::Style;
 use super::groups::GroupRow;
 use super::{Cell, CellContext};
 use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
-use crate::diagnosis::cause::SupportingFactKind;
 use crate::diagnosis::cause::catalog::{LONG_BATCH, MORE_MEMBERS, SKEWED_LAG};
 use crate::diagnosis::cause::figures::{Cause, SpeedCause};
+use crate::diagnosis::cause::{Advice, SupportingFactKind};
 use crate::diagnosis::evidence::LossDeadline;
 use crate::diagnosis::rank::{Severity, Verdict};
 use crate::diagnosis::view::{Fold, GroupView};
@@ -53,6 +53,7 @@ const CAUSES: [(&str, &str); 23] = [
 const UNEVEN_LAG: &str = "uneven lag";
 const MAYBE_LONG_BATCH: &str = "no commits";
 const TOO_FEW_PARTITIONS: &str = "too few partitions";
+const CAUSE_UNKNOWN: &str = "cause unknown";
 const LAG_GROWS: &str = "lag grows";
 const NO_INPUT: &str = "no input";
 const LOSS: &str = "loss";
@@ -171,6 +172,8 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
         style: plain,
         wordings: vec![words.to_owned(), words.replace("slow deployment", "deployment")],
     });
+    let is_unexplained = cause.is_none() && !cx.is_print && is_critical_without_known_cause(group);
+    let unknown = is_unexplained.then(|| Note::new(plain, CAUSE_UNKNOWN));
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
     let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
         style: if group.is_in_live_trouble() { cx.look.style(Role::Warn) } else { plain },
@@ -192,8 +195,14 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
     let (causes, news) = (vec![found_stopped, cause], vec![storm, idle, hash, deadline]);
     let is_critical = group.judgement.severity == Severity::Critical && old.is_none();
     let (first, second) = if is_critical { (causes, news) } else { (news, causes) };
-    let rest = [silence, reason, grows, excuse, migration];
+    let rest = [silence, reason, grows, excuse, migration, unknown];
     [old, lost].into_iter().chain(first).chain(second).chain(rest).flatten().collect()
+}
+
+fn is_critical_without_known_cause(group: &GroupView) -> bool {
+    group.judgement.severity == Severity::Critical
+        && group.is_in_live_trouble()
+        && group.root_cause_advice().is_some_and(Advice::is_cause_unknown)
 }
 
 /// When a group in trouble begins to lose records, if that is within the hour.
@@ -268,6 +277,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
         || verdict::migration(group).is_some_and(|words| accepts(&words))
         || (group.has_metadata_news() && accepts(metadata::HASH_CHANGED))
         || (group.is_in_live_trouble() && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
+        || (accepts(CAUSE_UNKNOWN) && group.is_in_live_trouble() && is_critical_without_known_cause(group.unpacked()))
 }
 
 /// A single offset does not count, because it may be a transaction marker.

@@ -29,6 +29,19 @@ pub(super) fn with_real_names(group: &str, size: (u16, u16)) -> Bench {
     bench
 }
 
+#[test]
+fn a_critical_row_says_that_its_cause_is_unknown() {
+    // lagtop was started after all members of audit had slowed down.
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/released/d4495af4.lagtop");
+    let (mut stream, mut monitor) = (Stream::open(std::fs::File::open(path).unwrap()).unwrap(), Monitor::default());
+    while let Some(frame) = stream.next_frame().unwrap() {
+        monitor.fold(frame);
+    }
+    let bench = Bench::with(monitor.view(), (80, 24));
+    let rows: Vec<_> = bench.screen().into_iter().filter(|line| line.contains("cause unknown")).collect();
+    assert!(matches!(&rows[..], [row] if row.contains("audit")), "{}", bench.text());
+}
+
 impl Bench {
     pub(super) fn select(&mut self, group: &str) {
         self.state.groups.select_key(&Name::new(group));
