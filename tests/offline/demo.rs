@@ -225,7 +225,7 @@ const HIGHLIGHTS: [(&str, &str); 11] = [
     ("A broker came back", "from rack c to rack d"),
     ("inventory-sync moves", "changed from classic to consumer"),
     ("A member of shipping", "probably crashed"),
-    ("reports is so slow", "deletes unread records"),
+    ("reports is so far behind", "deletes unread records"),
     ("ledger-export is not slow", "open txn"),
     ("payroll is UNKNOWN", "Needs DESCRIBE on topic salaries"),
     ("That was the tour", "Load if lag-balanced"),

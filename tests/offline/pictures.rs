@@ -41,7 +41,7 @@ fn answers(picture: &str) -> Vec<&'static str> {
             [SKEW, MOVE],
             ["Why Input rose", "Do Add partitions and members"],
             SLOW_POLL,
-            ["Why Cause unknown. It read only", "Do Raise retention.bytes"],
+            ["Why Input rose from", "Do Raise retention.bytes"],
             ["Why A transaction has been open", "Do Find the producer that blocks ledger"],
             ["Why Cannot describe topic salaries", "Do Needs DESCRIBE on topic salaries"],
         ]
