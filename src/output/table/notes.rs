@@ -2,8 +2,6 @@
 
 use std::sync::Arc;
 
-use ratatui::style::Style;
-
 use super::groups::GroupRow;
 use super::{Cell, CellContext};
 use crate::diagnosis::assessment::{GrantedExcuse, LatenessExcuse};
@@ -89,14 +87,18 @@ const PLAIN_WORDINGS: usize = 2;
 const ALL_WORDINGS: usize = 3;
 
 struct Note {
-    style: Style,
+    role: Role,
     /// The longest first.
     wordings: Vec<String>,
 }
 
 impl Note {
-    fn new(style: Style, words: impl Into<String>) -> Self {
-        Self { style, wordings: vec![words.into()] }
+    fn new(role: Role, words: impl Into<String>) -> Self {
+        Self { role, wordings: vec![words.into()] }
+    }
+
+    fn cell(&self, words: &str, cx: &CellContext<'_>) -> Cell {
+        Cell::from(words.to_owned()).styled(cx.look.style(self.role))
     }
 }
 
@@ -106,26 +108,26 @@ pub(crate) fn cell(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
     let showing = |count: usize| {
         let (shown, hidden) = notes.split_at(count);
         // A highlight without room leaves its colour in the row, so that the user opens the group.
-        if !hidden.iter().any(|note| note.style == cx.look.style(Role::Highlight)) {
-            return within(shown, cx.room, ALL_WORDINGS);
+        if !hidden.iter().any(|note| note.role == Role::Highlight) {
+            return within(shown, cx.room, ALL_WORDINGS, cx);
         }
         let ellipsis = cx.look.text("…");
         // Without the noun, the count would seem to continue the note before it, such as a number of rebalances.
         let signs =
             [format!(", {}", plural(hidden.len(), "more note")), format!(", {ellipsis}"), ellipsis.into_owned()];
         signs.into_iter().find_map(|sign| {
-            Some(within(shown, cx.room.checked_sub(text::width(&sign))?, PLAIN_WORDINGS)?.then(cx.highlighted(sign)))
+            let room = cx.room.checked_sub(text::width(&sign))?;
+            Some(within(shown, room, PLAIN_WORDINGS, cx)?.then(cx.highlighted(sign)))
         })
     };
-    let first = || Some(Cell::from(notes.first()?.wordings.last()?.clone()).styled(notes[0].style));
+    let first = || notes.first().and_then(|note| Some(note.cell(note.wordings.last()?, cx)));
     (1..=notes.len()).rev().find_map(showing).or_else(first).unwrap_or_default()
 }
 
 /// The width at which the row shows its highlights and its critical notes, and the notes before them.
 pub(crate) fn width_for_highlights(row: GroupRow<'_>, cx: &CellContext<'_>) -> usize {
     let notes = notes(row, cx);
-    let needs_room =
-        |note: &Note| [Role::Highlight, Role::Critical].map(|role| cx.look.style(role)).contains(&note.style);
+    let needs_room = |note: &Note| matches!(note.role, Role::Highlight | Role::Critical);
     let shown = notes.iter().rposition(needs_room).map_or(0, |last| last + 1);
     joined_width(notes[..shown].iter().filter_map(|note| note.wordings.last()))
 }
@@ -136,7 +138,7 @@ fn joined_width<'a>(wordings: impl Iterator<Item = &'a String>) -> usize {
 }
 
 /// All of these notes in at most `room` cells, each in one of its first `wordings`. The last notes are shortened first.
-fn within(notes: &[Note], room: usize, wordings: usize) -> Option<Cell> {
+fn within(notes: &[Note], room: usize, wordings: usize, cx: &CellContext<'_>) -> Option<Cell> {
     let mut chosen: Vec<&String> = notes.iter().map(|note| &note.wordings[0]).collect();
     let width = |chosen: &[&String]| joined_width(chosen.iter().copied());
     for brevity in 1..wordings {
@@ -149,37 +151,37 @@ fn within(notes: &[Note], room: usize, wordings: usize) -> Option<Cell> {
     if width(&chosen) > room {
         return None;
     }
-    let cells = notes.iter().zip(chosen).map(|(note, words)| Cell::from(words.clone()).styled(note.style));
+    let cells = notes.iter().zip(chosen).map(|(note, words)| note.cell(words, cx));
     cells.reduce(|all, next| all.then(", ").then(next))
 }
 
 /// The most important first. A narrow column has room for one or two.
 fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note> {
-    let (plain, highlight) = (cx.look.style(Role::Text), cx.look.style(Role::Highlight));
+    let (plain, highlight) = (Role::Text, Role::Highlight);
     let lost = lost(group).filter(|_| !cx.is_print);
-    let lost = lost.map(|lost| Note::new(cx.look.style(Role::Critical), format!("lost {}", count(lost))));
+    let lost = lost.map(|lost| Note::new(Role::Critical, format!("lost {}", count(lost))));
     let storm = rebalance::storm(group, cx.look).map(|(count, time)| {
         let mut wordings = vec![format!("{count} rebalances in {time}"), format!("{count} rebalances/{time}")];
         // Only another highlight is worth more than the period.
         if group.idle > 0 || group.has_metadata_news() {
             wordings.push(format!("{count} rebalances"));
         }
-        Note { style: highlight, wordings }
+        Note { role: highlight, wordings }
     });
     let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
     let hash = group.has_metadata_news().then(|| hash_note(group, cx));
     let cause = (!cx.is_print).then(|| cause(group)).flatten().map(|words| Note {
-        style: plain,
+        role: plain,
         wordings: vec![words.to_owned(), words.replace("slow deployment", "deployment")],
     });
-    let is_unexplained = cause.is_none() && !cx.is_print && is_critical_without_known_cause(group);
+    let is_unexplained = cause.is_none() && !cx.is_print && says_cause_unknown(group);
     let unknown = is_unexplained.then(|| Note::new(plain, CAUSE_UNKNOWN));
     let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
     let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
-        style: if group.is_in_live_trouble() { cx.look.style(Role::Warn) } else { plain },
+        role: if group.is_in_live_trouble() { Role::Warn } else { plain },
         wordings: vec![format!("{NO_INPUT} for {}", round_time(time)), NO_INPUT.to_owned()],
     });
-    let excuse = if cx.is_print { None } else { excuse_note(group, plain) };
+    let excuse = if cx.is_print { None } else { excuse_note(group) };
     // In print, the column WHY has the reason.
     let reason = if cx.is_print || cause.is_some() { None } else { reason(group).map(|words| Note::new(plain, words)) };
     // The verdict of a row with old data is UNKNOWN, whatever it was.
@@ -189,19 +191,23 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
     let found_stopped = group.is_found_stopped().then(|| Note::new(plain, folded::label(Fold::FoundStopped)));
     let migration = verdict::migration(group).map(|words| {
         let short = words.replace(" members", "");
-        Note { style: plain, wordings: vec![words, short] }
+        Note { role: plain, wordings: vec![words, short] }
     });
     // The column makes room for all notes up to the last highlight, or up to a deadline in a critical row.
-    let (causes, news) = (vec![found_stopped, cause], vec![storm, idle, hash, deadline]);
-    let is_critical = group.judgement.severity == Severity::Critical && old.is_none();
-    let (first, second) = if is_critical { (causes, news) } else { (news, causes) };
+    let mut news = [found_stopped, cause, storm, idle, hash, deadline];
+    if group.judgement.severity != Severity::Critical || old.is_some() {
+        // Only a critical row leads with its cause.
+        news.rotate_left(2);
+    }
     let rest = [silence, reason, grows, excuse, migration, unknown];
-    [old, lost].into_iter().chain(first).chain(second).chain(rest).flatten().collect()
+    [old, lost].into_iter().chain(news).chain(rest).flatten().collect()
 }
 
-fn is_critical_without_known_cause(group: &GroupView) -> bool {
+/// Not beside a loss, where the words would seem to be about that loss.
+fn says_cause_unknown(group: &GroupView) -> bool {
     group.judgement.severity == Severity::Critical
         && group.is_in_live_trouble()
+        && lost(group).is_none()
         && group.root_cause_advice().is_some_and(Advice::is_cause_unknown)
 }
 
@@ -216,7 +222,7 @@ fn deadline_note(group: &GroupView, cx: &CellContext<'_>) -> Option<Note> {
     };
     let wordings = vec![format!("may lose records {when}"), format!("{LOSS} {when}")];
     let role = if group.judgement.severity == Severity::Critical { Role::Critical } else { Role::Warn };
-    Some(Note { style: cx.look.style(role), wordings })
+    Some(Note { role, wordings })
 }
 
 /// Why a group is UNKNOWN, or OK with a remark, unless another note says that.
@@ -250,16 +256,19 @@ fn noted_excuse(group: &GroupView) -> Option<&GrantedExcuse> {
 }
 
 /// Why late records are accepted. Those that are in no lag get their figures here.
-fn excuse_note(group: &GroupView, style: Style) -> Option<Note> {
+fn excuse_note(group: &GroupView) -> Option<Note> {
     let GrantedExcuse { earliest_expiring_excuse: claim, unread_records: waiting, .. } = noted_excuse(group)?;
     let (_, why) = claim.excuse.json_name_and_label();
     if !matches!(claim.excuse, LatenessExcuse::Abandoned(_) | LatenessExcuse::NoCommit) {
-        return Some(Note::new(style, why));
+        return Some(Note::new(Role::Text, why));
     }
     let records = count(waiting.records);
     let age = waiting.oldest_record_age;
     let lasting = age.at_least().map_or_default(|_| format!(" {age}"));
-    Some(Note { style, wordings: vec![format!("{why}: {records} wait{lasting}"), format!("{why} {records}")] })
+    Some(Note {
+        role: Role::Text,
+        wordings: vec![format!("{why}: {records} wait{lasting}"), format!("{why} {records}")],
+    })
 }
 
 /// Whether a filter accepts the words of one of the notes. It has fields of its own for idle members and storms.
@@ -277,7 +286,7 @@ pub(crate) fn any(group: &Arc<GroupView>, accepts: &dyn Fn(&str) -> bool) -> boo
         || verdict::migration(group).is_some_and(|words| accepts(&words))
         || (group.has_metadata_news() && accepts(metadata::HASH_CHANGED))
         || (group.is_in_live_trouble() && causes.any(accepts) && cause(group.unpacked()).is_some_and(accepts))
-        || (accepts(CAUSE_UNKNOWN) && group.is_in_live_trouble() && is_critical_without_known_cause(group.unpacked()))
+        || (accepts(CAUSE_UNKNOWN) && group.is_in_live_trouble() && says_cause_unknown(group.unpacked()))
 }
 
 /// A single offset does not count, because it may be a transaction marker.
@@ -289,7 +298,7 @@ fn hash_note(group: &GroupView, cx: &CellContext<'_>) -> Note {
     let what = metadata::HASH_CHANGED;
     let time = metadata::last_change_time(group).filter(|_| !cx.is_print);
     let time = time.map_or_default(|wall| format!(" {}", cx.look.zone.minute(wall, cx.view.wall(cx.now))));
-    Note { style: cx.look.style(Role::Highlight), wordings: vec![format!("{what}{time}"), what.to_owned()] }
+    Note { role: Role::Highlight, wordings: vec![format!("{what}{time}"), what.to_owned()] }
 }
 
 /// The cause of a group's trouble, in a word or two.

@@ -337,8 +337,7 @@ fn the_incidents_and_skipped_records_of_96762d89_are_read() {
 
 #[test]
 fn the_capacities_and_limits_of_release_0_12_0_are_read() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/released/d4495af4.state.json");
-    let sections = decode_without_loss(&std::fs::read_to_string(path).unwrap());
+    let sections = decode_without_loss(include_str!("../../../tests/data/released/d4495af4.state.json"));
     let audit = &sections[0].groups[&Name::new("audit")];
     assert!(audit.was_critical() && audit.capacity.is_some() && audit.limit.is_some());
 }

@@ -89,7 +89,8 @@ fn critical_rows(state: &State, rows: Range<usize>) -> usize {
     state.critical_rows.iter().filter(|row| rows.contains(row) && state.is_fresh()).count()
 }
 
-/// A row whose highlights do not fit into their column gives them the room of its trend. The other rows keep theirs.
+/// A row whose highlights or critical notes do not fit into their column gives them the room of its trend. The other rows
+/// keep theirs.
 fn draw_highlights_over_trend(
     canvas: &mut Canvas<'_>,
     area: Rect,
@@ -98,7 +99,7 @@ fn draw_highlights_over_trend(
     context: &CellContext<'_>,
 ) {
     let Some([trend, notes]) = trend_and_notes(columns) else { return };
-    if row.group.is_highlighted() && notes::width_for_highlights(row, context) > notes.width {
+    if notes::width_for_highlights(row, context) > notes.width {
         let place = Rect { x: area.x + trend.x as u16, width: (notes.x + notes.width - trend.x) as u16, ..area };
         canvas.clear(place);
         let cell = notes::cell(row, &context.with_room(place.width.into()));
@@ -115,9 +116,8 @@ fn trend_and_notes(columns: &[Placed]) -> Option<[Placed; 2]> {
 /// How many cells the highlights of a row would lack, even with the room of its trend.
 fn missing_room_for_highlights(table: &Listed<'_, Groups>, state: &State) -> usize {
     let (context, screen) = (table.context(), Rect::new(0, 0, state.size.0, state.size.1));
-    let highlighted = table.rows.iter().filter(|shown| shown.row.group.is_highlighted());
-    let needed = highlighted.map(|shown| notes::width_for_highlights(shown.row, &shown.context(&context))).max();
-    let Some(needed) = needed else { return 0 };
+    let needed = table.rows.iter().map(|shown| notes::width_for_highlights(shown.row, &shown.context(&context))).max();
+    let Some(needed @ 1..) = needed else { return 0 };
     let columns = table.fit(Frames::at(state.size).inner(screen).width);
     let room = match (trend_and_notes(&columns), columns.last()) {
         (Some([trend, notes]), _) => notes.x + notes.width - trend.x,

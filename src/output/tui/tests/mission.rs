@@ -1,5 +1,6 @@
 //! The two assignments and the three highlights, on recordings of real clients.
 
+use std::fs::File;
 use std::sync::LazyLock;
 
 use super::*;
@@ -7,10 +8,14 @@ use crate::diagnosis::monitor::Monitor;
 use crate::input::recording::Stream;
 use crate::output::look::theme::Role;
 
+fn open(recording: &str) -> Stream {
+    let path = format!("{}/tests/data/{recording}.lagtop", env!("CARGO_MANIFEST_DIR"));
+    Stream::open(File::open(path).unwrap()).unwrap()
+}
+
 /// The dashboard at a time of day in a recording, with the cursor on a group.
 pub(super) fn recorded(recording: &str, time: &str, group: &str, size: (u16, u16)) -> Bench {
-    let path = format!("{}/tests/data/recordings/{recording}.lagtop", env!("CARGO_MANIFEST_DIR"));
-    let (mut stream, mut monitor) = (Stream::open(std::fs::File::open(path).unwrap()).unwrap(), Monitor::default());
+    let (mut stream, mut monitor) = (open(&format!("recordings/{recording}")), Monitor::default());
     let until = 1000 * time.split(':').fold(0, |sum, part| 60 * sum + part.parse::<i64>().unwrap());
     while monitor.view().wall(monitor.now()).is_none_or(|wall| wall.0 % 86_400_000 < until) {
         monitor.fold(stream.next_frame().unwrap().unwrap());
@@ -32,14 +37,24 @@ pub(super) fn with_real_names(group: &str, size: (u16, u16)) -> Bench {
 #[test]
 fn a_critical_row_says_that_its_cause_is_unknown() {
     // lagtop was started after all members of audit had slowed down.
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/released/d4495af4.lagtop");
-    let (mut stream, mut monitor) = (Stream::open(std::fs::File::open(path).unwrap()).unwrap(), Monitor::default());
+    let (mut stream, mut monitor) = (open("released/d4495af4"), Monitor::default());
     while let Some(frame) = stream.next_frame().unwrap() {
         monitor.fold(frame);
     }
     let bench = Bench::with(monitor.view(), (80, 24));
     let rows: Vec<_> = bench.screen().into_iter().filter(|line| line.contains("cause unknown")).collect();
     assert!(matches!(&rows[..], [row] if row.contains("audit")), "{}", bench.text());
+}
+
+#[test]
+fn a_critical_row_shows_its_deadline_beside_its_cause_at_every_size() {
+    let mut bench = recorded("offsets/retention-deadlines", "18:32:30", "load-wave", (80, 24));
+    for (width, height) in [(80, 24), (100, 30), (120, 36), (200, 50)] {
+        bench.act(Action::Resize(width, height));
+        let row = bench.line_with(" load-wave  ");
+        let notes = ["retention, loss in 1m", "retention, may lose records in 1m"];
+        assert!(notes.iter().any(|words| row.contains(words)), "{}", bench.text());
+    }
 }
 
 impl Bench {
