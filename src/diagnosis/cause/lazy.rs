@@ -86,7 +86,7 @@ impl ExplainedGroup {
     fn has_measured_load_skew(&self) -> bool {
         let is_beside_skew = self.root_cause_advice().is_some_and(|cause| {
             let has_lost_coordinator = self.incident_timeline().is_some_and(IncidentTimeline::has_lost_coordinator);
-            cause.is_cause_unknown()
+            cause.is_from_remedy(&WHERE_TO_LOOK)
                 || cause.advised_option().is_some()
                 || (has_lost_coordinator
                     && (cause.is_from_remedy(&AWAIT_EFFECT) || cause.is_from_remedy(&BROKER_TROUBLE)))

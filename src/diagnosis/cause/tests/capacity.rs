@@ -320,6 +320,11 @@ fn without_capacities_the_advice_has_only_a_first_step() {
         (causes(&scene), scene.advice()[0].command()),
         (["stuck_record", "costly_records"].map(String::from), None)
     );
+    let advice = &scene.advice()[0];
+    assert!(
+        advice.is_cause_unknown() && advice.rules_out_reassignment(),
+        "either record would move with its partition"
+    );
 }
 
 #[test]
