@@ -321,12 +321,12 @@ impl IncidentFacts<'_> {
     fn is_caused_by_broker(&self, trouble: &BrokerTrouble, role: BrokerRole) -> bool {
         let began_within = |after: Duration| trouble.began <= self.trouble_began_at.plus(after);
         let was_seen_within = |time: Duration| self.now.since(trouble.last_seen) <= time;
+        let is_at_onset = self.trouble_began_at <= trouble.began.plus(BROKER_FAILOVER_DURATION)
+            && began_within(BROKER_FAILOVER_DURATION);
         match trouble.state {
             // Another replica leads within seconds. Only a lost coordinator costs sessions and a rebalance. A group
             // that ran well for a while after the loss has got over it.
             BrokerState::Lost => {
-                let is_at_onset = self.trouble_began_at <= trouble.began.plus(BROKER_FAILOVER_DURATION)
-                    && began_within(BROKER_FAILOVER_DURATION);
                 let has_rebalanced_after_failure = self.has_rebalanced_after_failure(trouble.began, trouble.began);
                 role == BrokerRole::Coordinator
                     && was_seen_within(BROKER_FAILOVER_DURATION)
@@ -334,10 +334,11 @@ impl IncidentFacts<'_> {
             }
             // A consumer that commits each record feels a slow broker before lagtop's own requests take seconds.
             BrokerState::Slow => {
-                // But blips of seconds explain nothing that began minutes before them.
+                // But blips of seconds, which any busy link has, explain nothing that began minutes before or after them.
                 let is_blip = trouble.observed_duration < MAX_BROKER_GC_PAUSE;
+                let fits_time = if is_blip { is_at_onset } else { began_within(MAX_GAP_WITHIN_BROKER_EPISODE) };
                 self.lag_rise.is_some_and(|rise| rise.cause == RiseCause::OutputDown)
-                    && began_within(if is_blip { BROKER_FAILOVER_DURATION } else { MAX_GAP_WITHIN_BROKER_EPISODE })
+                    && fits_time
                     && was_seen_within(MAX_GAP_WITHIN_BROKER_EPISODE)
             }
         }

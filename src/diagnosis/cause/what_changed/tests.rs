@@ -97,6 +97,19 @@ fn a_broker_explains_trouble_that_began_with_its_own_and_only_while_that_lasts()
 }
 
 #[test]
+fn scattered_slow_answers_explain_only_trouble_that_began_with_them() {
+    let is_explained = |began, slow_seconds| {
+        let observed_duration = Duration::from_secs(slow_seconds);
+        let (began, last_seen) = (second(began), second(250));
+        let trouble = BrokerTrouble { broker: 1, state: BrokerState::Slow, began, last_seen, observed_duration };
+        Scene { brokers: vec![trouble], ..Scene::default() }.explanation().is_some()
+    };
+    assert!(!is_explained(-90, 10), "the group ran well after the first of them");
+    assert!(is_explained(-20, 10));
+    assert!(is_explained(-90, 120), "the broker got worse");
+}
+
+#[test]
 fn a_long_list_keeps_its_explanation_and_its_newest_entries() {
     let later = (0..20).map(|step| members(130 + step, (2, 2)));
     let scene = Scene { changes: std::iter::once(members(-20, (4, 2))).chain(later).collect(), ..Scene::default() };
