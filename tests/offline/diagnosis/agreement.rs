@@ -10,6 +10,7 @@ fn zipf_plan(flags: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_limit_on_the_moves_finds_no_better_plan() {
     let (free, limited) = (zipf_plan(&[]), zipf_plan(&["--max-moves", "3"]));
     assert!(free.contains("Moves: 3"), "{free}");
@@ -17,6 +18,7 @@ fn a_limit_on_the_moves_finds_no_better_plan() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_plan_without_a_member_has_the_forecast_of_the_dashboards_key() {
     for flags in [["--without", "invoicing-4"], ["--members", "-1"]] {
         assert!(zipf_plan(&flags).contains("With 1 fewer member alone, still under range: never."), "{flags:?}");

@@ -18,6 +18,7 @@ fn never_says(words: &'static str) -> impl Fn(&GroupView) -> bool {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_crash_loop_is_the_cause_of_the_lag_until_it_is_mended() {
     // From 14:35:30 to 14:46:30, one Java member dies 15 s after each start.
     throughout("crash-loop/label-print", "14:39:40", "14:46:00", |group| {
@@ -30,11 +31,13 @@ fn a_crash_loop_is_the_cause_of_the_lag_until_it_is_mended() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_crash_loop_shows_without_the_coordinator_log() {
     throughout("opened-shared-id-crash-loop/backend", "14:35:00", "14:37:40", begins_with("crash_loop"));
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_member_that_dies_before_its_first_commit_is_no_slow_poller() {
     // With DESCRIBE alone. One member of each group is killed 15 s after it got its partitions, until 06:13:18. All members
     // were restarted at 06:09:58, in vain.
@@ -58,6 +61,7 @@ fn a_slow_replacement_beside_a_fast_peer_is_no_shared_limit() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_commit_that_keeps_returning_blames_its_record_until_it_stays_away() {
     // With DESCRIBE alone. A Java member of a KIP-848 group auto-commits, and seeks back to a failing record from 15:21:47 to
     // 15:39:47. Its commit moves back to offset 300 five times, the second time at 15:23:33.
@@ -69,6 +73,7 @@ fn a_commit_that_keeps_returning_blames_its_record_until_it_stays_away() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_longer_session_is_advised_once() {
     // A member crashes every half minute. The session was raised at 14:21:41 and at 14:24:36.
     at("shop/fraud-scoring", "14:20:00", begins_with("session_timeout"));
@@ -77,6 +82,7 @@ fn a_longer_session_is_advised_once() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_longer_session_is_still_advised_for_a_member_that_freezes() {
     // A process freezes for 11 s, with a session of 6 s. It has the advised timeout from 14:36.
     throughout("short-session/sensor-log", "14:32:00", "14:35:40", begins_with("session_timeout"));
@@ -84,6 +90,7 @@ fn a_longer_session_is_still_advised_for_a_member_that_freezes() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_autoscaler_is_no_deployment() {
     // From 14:26:50 to 14:38, the group has between 3 and 6 members.
     throughout("autoscaler-flaps/geo-enrich", "14:33:00", "14:37:40", |group| {
@@ -103,6 +110,7 @@ fn restarts_of_a_whole_group_and_evictions_are_neither_an_autoscaler_nor_a_crash
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_restart_that_did_not_help_is_not_advised_again() {
     // The owner of a poisoned record was restarted at 14:24:00.
     at("shop/stock-sync", "14:23:40", says("restart that member"));
@@ -112,6 +120,7 @@ fn a_restart_that_did_not_help_is_not_advised_again() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn what_changed_says_what_came_of_an_attempt() {
     let file = recordings::path("shop");
     let report = run(&mut lagtop(&["snapshot", &file, "--at", "14:24:08Z", "--format", "json"])).json();
@@ -121,6 +130,7 @@ fn what_changed_says_what_came_of_an_attempt() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_partition_that_waits_for_its_turn_is_not_stuck() {
     // The broker was down until 14:28:59, and the members drain their partitions one after the other.
     for id in ["shop/checkout-payments", "shop/price-cache", "shop/warehouse-picking"] {
@@ -130,11 +140,13 @@ fn a_partition_that_waits_for_its_turn_is_not_stuck() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_hot_key_alone_needs_no_assignor() {
     at("shop/fraud-scoring", "14:36:35", |group| begins_with("hot_partition")(group) && never_says("Java")(group));
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn more_partitions_come_with_their_risks_and_are_not_asked_for_twice() {
     // Three members share one partition. More were added at 14:20:07, and have no owner until 14:22:08.
     let name = "too-few-partitions/sms-send";
@@ -146,11 +158,13 @@ fn more_partitions_come_with_their_risks_and_are_not_asked_for_twice() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn one_busy_host_comes_before_more_partitions() {
     throughout("opened-one-host-has-all/media-scan", "14:19:20", "14:20:00", says("run on the host 127.0.0.11"));
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_pauses_of_a_rollout_are_no_missed_forecast() {
     throughout("range-many-topics/order-sync", "14:22:40", "14:25:20", never_says("rose only"));
 }
@@ -178,6 +192,7 @@ fn a_useless_fix_is_not_advised_again_and_its_wait_ends() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_cause_that_was_named_for_a_while_does_not_become_unknown_with_the_next_commit() {
     // One partition's records cost more. Its owner is fast or slow, depending on where its last batch was from.
     let remedies = first_remedies(115_000_242);

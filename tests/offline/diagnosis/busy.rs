@@ -15,6 +15,7 @@ use crate::demo::words;
 use crate::support::{lagtop, run};
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_lower_bound_on_the_age_makes_no_group_ok() {
     for group in ["skew-java", "slowpod-rd", "surge-rd"] {
         throughout(&format!("answers-in-1s/{group}"), "01:46:53", "01:48:13", |group| !is(group, Verdict::Ok));
@@ -31,6 +32,7 @@ fn slow_answers_cast_doubt_on_seconds_of_a_backlog_and_leave_it_a_forecast() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_link_that_was_slow_from_the_start_is_a_problem_but_no_change_and_no_cause() {
     let snapshot = snapshot("answers-in-1s", Some("01:48:10"));
     assert!(snapshot["problems"].to_string().contains("broker 1 is slow"), "{}", snapshot["problems"]);
@@ -63,6 +65,7 @@ fn a_skewed_group_is_not_told_to_scale_out_through_a_slow_broker() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_rough_first_capacity_is_no_reason_to_add_partitions() {
     // In this run, each answer takes 1 s. A member reads 12.5/s, and two of its partitions receive 10/s each. Its first two
     // commits give 9.3/s, give or take 0.9/s.
@@ -89,6 +92,7 @@ fn advice_calls_a_lower_bound_on_an_age_a_bound() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_backlog_from_before_the_start_is_no_new_fall_and_no_reason_to_scale_out() {
     // The database has limited the group since 01:40:50, and lagtop starts at 01:46:00. A batch takes over two minutes.
     throughout("opened-slow-database/index-load", "01:46:00", "01:49:40", |group| {

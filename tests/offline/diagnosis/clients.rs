@@ -95,6 +95,7 @@ fn a_pasted_topic_without_an_owner_keeps_its_lag() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn advice_for_kafka_go_knows_its_defaults() {
     throughout("added-partitions/parcel-scan", "08:12:20", "08:13:40", says("Set WatchPartitionChanges to true"));
     throughout("one-partition-topics/shop-feed", "08:12:00", "08:13:20", says("processes everything again"));

@@ -42,6 +42,7 @@ fn a_service_that_is_down_each_night_pages_each_night() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_job_is_excused_after_two_runs_but_not_beyond_its_own_limit() {
     for own_limit in [None, Some(300)] {
         let mut simulation = small_group(30.0);

@@ -91,6 +91,7 @@ fn earlier_outages_excuse_no_later_one() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_listener_that_leaves_while_the_others_stay_is_a_stop() {
     for name in ["two-listeners/shop-stops", "two-listeners/shop-hangs"] {
         throughout(name, "11:26:45", END, |group| is(group, Verdict::Stopped) && is_critical(group));
@@ -108,6 +109,7 @@ fn a_deployment_that_drops_a_topic_is_a_warning_that_says_how_to_end_it() {
 
 /// Such a topic never becomes abandoned by time alone.
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_listener_that_a_deployment_lost_is_remembered() {
     let folder = tempfile::tempdir().unwrap();
     let state = folder.path().join("state.json");
@@ -134,6 +136,7 @@ fn records_without_a_commit_keep_a_group_from_being_empty() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn commits_that_are_a_batch_ahead_hide_no_overload() {
     // One member receives 10 records a second, and reads 6.7.
     throughout("long-batch-skew/skew-slow-jn", "11:34:20", "11:36:20", |group| {

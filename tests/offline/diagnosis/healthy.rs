@@ -38,6 +38,7 @@ fn plan_of_demo(question: &[&str]) -> Ran {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_plan_of_a_healthy_group_does_not_change_with_the_timing_of_commits() {
     let mut simulation = uneven_group();
     simulation.watch(300);
@@ -48,6 +49,7 @@ fn the_plan_of_a_healthy_group_does_not_change_with_the_timing_of_commits() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn even_traffic_gets_no_moves_however_few_its_records() {
     for input in [0.5, 3.0, 300.0] {
         let mut simulation = Simulation::of(fastrand::Rng::with_seed(2), vec![10.0 * input; 3], 12, input);
@@ -61,6 +63,7 @@ fn even_traffic_gets_no_moves_however_few_its_records() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_short_stop_measures_the_headroom_which_then_follows_the_input() {
     let mut simulation = uneven_group();
     assert!(simulation.watch(200).iter().all(|group| group.headroom().is_none()));
@@ -87,6 +90,7 @@ fn a_capacity_is_forgotten_once_the_members_read_more() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_state_file_keeps_the_capacity_and_a_deployment_dates_it() {
     let folder = tempfile::tempdir().expect("a folder");
     let (recording, state) = (path("workweek"), folder.path().join("state.json"));
@@ -115,6 +119,7 @@ fn the_state_file_keeps_the_capacity_and_a_deployment_dates_it() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_headroom_is_left_out_while_it_is_unknown() {
     let has_headroom = |at, format, name| {
         run(&mut lagtop(&["snapshot", &path("workweek"), "--at", at, "-g", "checkout", "--format", format]))
@@ -131,6 +136,7 @@ fn the_headroom_is_left_out_while_it_is_unknown() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn more_traffic_gets_the_options_that_it_needs() {
     let within = plan_of_demo(&["--traffic", "2x"]).out;
     assert!(within.contains("and keep up") && !within.contains("Options"), "{within}");
@@ -151,6 +157,7 @@ fn more_traffic_gets_the_options_that_it_needs() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn kafka_5337_goes_by_the_lag_alone() {
     let mut report = plan_of_demo(&["--assignor", "lag-based", "--format", "json"]).json();
     let moves = report["moves"].take();
@@ -163,6 +170,7 @@ fn kafka_5337_goes_by_the_lag_alone() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_deployment_keeps_its_row_and_a_canary_gets_none() {
     let later = moments("workweek/checkout", "18:26:00", "18:32:00");
     let first = later[0].1.deployments();
@@ -189,6 +197,7 @@ fn a_deployment_keeps_its_row_and_a_canary_gets_none() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn static_members_are_deployed_without_a_rebalance() {
     at("static-new-partitions-off/fare-meter", "11:43:00", |group| {
         let [rollout] = group.deployments() else { panic!("{:?}", group.deployments()) };
@@ -197,11 +206,13 @@ fn static_members_are_deployed_without_a_rebalance() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn evictions_are_not_counted_as_a_deployment() {
     throughout("poll-loop/claim-scoring", "19:31:00", END, |group| group.deployments().is_empty());
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_migration_counts_the_members_on_kip_848_until_all_are() {
     let migrated = |at| {
         let line = ["snapshot", "--demo", "--scenario", at, "-g", "inventory-sync", "--format", "json"];

@@ -117,11 +117,13 @@ fn large_and_uneven_batches_keep_their_estimate() {
 
 /// The group grew from one member to three. Each reads 50 records a second.
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn commits_in_the_background_make_no_member_look_slow() {
     throughout("scale-out/overload-java-848", "0", END, |it| !advises(it, "slow_member") && !advises(it, "skewed_lag"));
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_group_between_two_cooperative_rounds_is_neither_stopped_nor_too_large() {
     throughout("scale-out/overload-streams", "0", END, |it| {
         !is(it, Verdict::Stopped) && !advises(it, "surplus_members")

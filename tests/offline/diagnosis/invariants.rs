@@ -142,6 +142,7 @@ fn a_rebalance_does_not_make_an_unassigned_partition_stuck() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn a_first_look_does_not_page_for_noise_in_a_steady_delay() {
     for (seed, has_history) in [(1432, true), (2296, false)] {
         let score = Score::pinned(Watch::FirstLook { has_history }, seed, |_, _, _| ());

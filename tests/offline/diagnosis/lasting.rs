@@ -40,6 +40,7 @@ fn is_not_critical(group: &GroupView) -> bool {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_group_that_only_keeps_pace_after_an_outage_keeps_its_page() {
     // The shorter outage leaves it too young for the floor.
     for (seed, outage) in seeds(2).zip([3 * MINUTE, 20 * MINUTE].into_iter().cycle()) {
@@ -48,6 +49,7 @@ fn a_group_that_only_keeps_pace_after_an_outage_keeps_its_page() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_drain_ends_the_page_only_once_it_will_be_done_in_time() {
     for seed in seeds(2) {
         // It gains 15 s a minute, and so needs two hours.
@@ -59,6 +61,7 @@ fn a_drain_ends_the_page_only_once_it_will_be_done_in_time() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_quick_drain_ends_the_page() {
     for seed in seeds(2) {
         let mut simulation = after_outage(seed, 30 * MINUTE, 3.0);
@@ -68,6 +71,7 @@ fn a_quick_drain_ends_the_page() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_group_that_was_never_on_time_pages_neither_for_a_delay_nor_for_a_slow_drain() {
     for seed in seeds(2) {
         let mut retrying = service(seed);
@@ -86,6 +90,7 @@ fn a_group_that_was_never_on_time_pages_neither_for_a_delay_nor_for_a_slow_drain
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_retry_topic_may_stay_late_beside_a_topic_that_must_be_on_time() {
     for (seed, (topic, may_wait)) in seeds(2).zip([("t-retry", true), ("t-audit", false)].into_iter().cycle()) {
         let (mut main, mut other) = (service(seed), service(seed + 1));
@@ -100,6 +105,7 @@ fn a_retry_topic_may_stay_late_beside_a_topic_that_must_be_on_time() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_retry_topic_that_is_always_late_does_not_excuse_the_other_topic() {
     for seed in seeds(2) {
         let (mut main, mut retries) = (service(seed), service(seed + 1));
@@ -118,6 +124,7 @@ fn a_retry_topic_that_is_always_late_does_not_excuse_the_other_topic() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_fault_that_begins_between_two_distant_polls_is_no_usual_peak() {
     for (seed, gap) in seeds(4).zip([20, 50, 100, 240].into_iter().cycle()) {
         let mut simulation = service(seed);

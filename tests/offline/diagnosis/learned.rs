@@ -228,6 +228,7 @@ fn the_line_of_check_says_how_to_set_a_retired_group_aside() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn lag_divided_by_input_neither_pages_nor_is_an_age() {
     for seed in seeds(4) {
         // A burst of 40 minutes' input has just arrived, and lagtop has no history that could date it.

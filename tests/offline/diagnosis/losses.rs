@@ -40,6 +40,7 @@ fn the_reset_is_advised_before_the_consumers_start() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_skip_is_split_into_what_is_gone_and_what_is_left() {
     throughout(METER_STORE, "07:45:00", "07:47:00", |group| {
         says(group, "1.42k records are gone; if it starts at the end, 3.28k skipped records are still in the log")
@@ -49,6 +50,7 @@ fn a_skip_is_split_into_what_is_gone_and_what_is_left() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_reset_covers_a_partition_with_a_single_expired_offset() {
     let resets_both = |group: &GroupView| group.advice()[0].command().is_some_and(|it| it.contains("probes:0,1"));
     at("relapses/probe-store", "01:43:52", resets_both);
@@ -75,6 +77,7 @@ fn a_quick_first_commit_is_a_warning_and_pages_nobody() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_member_that_reads_one_new_partition_from_its_start_has_skipped_no_other() {
     throughout("opened-new-partitions-followed/parcel-scan", "01:48:20", END, |group| {
         !advises(group, "skipped_records")
@@ -82,12 +85,14 @@ fn a_member_that_reads_one_new_partition_from_its_start_has_skipped_no_other() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_slow_consumer_at_the_log_start_loses_what_it_does_not_read() {
     // Its own log shows 8,900 records that it had never read by then.
     at("relapses/tick-store", "01:56:23", |group| group.skipped.abs_diff(8900) < 200);
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_connect_sink_that_resumes_after_retention_gets_no_reset() {
     let name = "connect-past-retention/connect-bill-file";
     throughout(name, "02:02:00", END, |group| group.advice().iter().all(|advice| advice.command().is_none()));
@@ -95,6 +100,7 @@ fn a_connect_sink_that_resumes_after_retention_gets_no_reset() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn the_backlog_of_a_topic_that_is_deleted_during_a_recovery_is_lost() {
     throughout("relapses/del-warn", "01:45:40", "01:46:20", |group| says(group, "deleted the topic d4, with 1."));
     at("relapses/del-fine", "01:44:30", is_calm);

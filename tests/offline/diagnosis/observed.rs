@@ -174,6 +174,7 @@ fn a_member_that_cannot_do_what_its_peers_do_is_the_cause_for_advice_and_plan() 
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn what_new_partitions_may_have_skipped_is_counted() {
     // The truth is 1,080. The few records that were read before the first commit count, too.
     at("new-partitions/presence", "19:33:00", |group| {

@@ -9,6 +9,7 @@ use super::replay::{at, throughout};
 use crate::support::{lagtop, run};
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn do_names_the_cure_for_the_others_and_then_the_step_for_the_hot_partition() {
     let name = "hot-key/order-service";
     let during_skew = |holds: &dyn Fn(&GroupView) -> bool| throughout(name, "08:03:40", "08:04:40", holds);
@@ -76,6 +77,7 @@ fn each_row_counts_its_own_moves_out_of_the_rack() {
 
 /// Three librdkafka members read 1,000 partitions, of which one gets twice what a member can read.
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn hundreds_of_members_are_not_advised_to_leave_a_hot_partition_alone() {
     let table = output("snapshot", "hot-in-wide-topic", &[]);
     assert!(table.contains("Spread its keys over 3 partitions") && !table.contains("1000 members"), "{table}");

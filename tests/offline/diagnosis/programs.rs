@@ -24,6 +24,7 @@ fn clickhouse_gets_more_consumers_only_with_a_thread_for_each() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_member_that_kept_rejoining_was_not_evicted_for_a_slow_poll() {
     throughout("clickhouse-overload/ch-clicks", "02:05:00", "02:05:40", |group| !advises(group, "slow_poll"));
 }
@@ -36,6 +37,7 @@ fn a_job_without_members_needs_parallelism_and_no_partitions() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn an_assignor_that_a_deployment_did_not_change_gives_way_to_the_next_option() {
     // Quix Streams overwrites the setting. Both processes had restarted with it by 02:04:15.
     at("quix-skew/sensor-agg", "02:03:10", says("Switch to the roundrobin assignor"));

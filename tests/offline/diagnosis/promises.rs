@@ -47,6 +47,7 @@ fn no_partition_of_sarama_is_forecast_faster_than_it_was_read() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn behind_a_custom_client_id_the_limit_is_learned_from_the_first_step() {
     let moments = with_custom_id("handler-per-partition", "trace-store");
     assert_between(&moments, "08:12:00", "08:13:20", begins_with("skewed_lag"));

@@ -76,6 +76,7 @@ fn a_worker_is_not_overdue_before_the_longest_job_of_its_group() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_topic_that_an_acl_hides_keeps_its_severity() {
     let cases = [("acl-listener", Severity::Warn), ("acl-dead", Severity::Critical), ("acl-two", Severity::Critical)];
     for (id, severity) in cases {

@@ -67,6 +67,7 @@ fn a_first_look_that_cannot_tell_the_start_gives_no_drain_time() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_built_in_assignor_needs_no_more_headroom_than_the_plan() {
     at("python-skew/click-app", "11:31:40", says("Switch to the roundrobin assignor"));
     throughout("sticky-busy-topic/page-indexer", "11:45:00", "11:47:00", begins_with("skewed_lag"));

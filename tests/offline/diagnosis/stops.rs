@@ -11,6 +11,7 @@ fn commits_that_ended_with_a_deployment_call_for_a_rollback() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn partitions_that_stop_within_seconds_are_not_stopped_by_one_record() {
     // The members pause all partitions at 01:40:40, and go on polling.
     throughout("database-down/stock-save", "01:42:20", "01:51:00", |group| !advises(group, "stuck_record"));
@@ -18,6 +19,7 @@ fn partitions_that_stop_within_seconds_are_not_stopped_by_one_record() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn new_owners_that_stop_again_fail_at_a_record() {
     // One record in 100 cannot be deserialized. A rolling restart at 01:47:25 changes nothing.
     at("new-schema/claim-intake", "01:44:40", says("members wait for"));

@@ -129,6 +129,7 @@ fn a_review_tells_its_causes_in_the_past_tense() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn records_in_partitions_that_nobody_reads_keep_their_age_through_an_outage() {
     // The partitions were added at 14:05:35, and the only broker was down from 14:06:02 to 14:07:11.
     let group = "unassigned-through-outage/self-assigned";

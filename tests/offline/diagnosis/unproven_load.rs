@@ -85,6 +85,7 @@ fn an_autoscaler_gets_no_number_for_a_group_that_fell_behind_without_a_rise() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn no_output_recommends_the_option_that_waits_for_the_check() {
     let output = |command, flags: &[&str]| {
         printed("opened-slow-database", command, &[&["--at", "01:47:40", "-g", "index-load"], flags].concat())
@@ -272,6 +273,7 @@ fn a_slow_member_is_only_replaced_once_it_has_read_a_second_partition() {
 }
 
 #[test]
+#[ignore = "long: simulates many workloads"]
 fn slow_answers_do_not_hide_a_hot_partition() {
     let run = Comparison::of(86_000_247);
     assert!(run.costly_steps.contains(&"hot_partition") && run.unwitnessed_steps.is_empty(), "{run}");

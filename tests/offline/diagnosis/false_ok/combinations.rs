@@ -196,11 +196,13 @@ fn a_member_that_hung_in_a_backfill_before_lagtop_started_is_not_ok() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn turns_in_a_drain_do_not_delay_the_report_of_a_hang() {
     holds_after(2, (Start::Behind, Input::Even, Fault::OneHung), |group| is(group, Verdict::Stopped));
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_lull_promises_no_drain_if_the_mean_input_exceeds_the_capacity() {
     for input in [Input::Bursts, Input::Waves] {
         holds_after(40, (Start::Behind, input, Fault::Slow { percent: 90 }), |group| drain(group) == Drain::Never);

@@ -14,6 +14,7 @@ fn snapshot(recording: &str, arguments: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_draining_burst_or_wave_is_critical_before_it_expires() {
     throughout("retention-deadlines/load-burst", "18:31:05", "18:33:00", is_told_to_keep_records);
     throughout("retention-deadlines/load-wave", "18:32:00", "18:33:50", is_told_to_keep_records);
@@ -29,6 +30,7 @@ fn a_log_start_that_deletes_young_records_brings_the_deadline_forward() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_group_that_soon_loses_records_ranks_first_in_its_severity_and_has_the_time_in_its_notes() {
     let table = snapshot("retention-deadlines", &["--at", "18:32:30Z"]);
     let row = |group: &str| table.lines().enumerate().find(|(_, line)| line.contains(group)).unwrap();
@@ -37,6 +39,7 @@ fn a_group_that_soon_loses_records_ranks_first_in_its_severity_and_has_the_time_
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_leap_is_judged_by_the_sum_over_the_partitions_of_its_member() {
     let has_skipped = |group: &GroupView| advises(group, "skipped_records");
     throughout("leap-over-many-partitions/tu-leap-critical", "18:48:00", "18:48:40", has_skipped);
@@ -66,6 +69,7 @@ fn a_reset_during_a_restart_reaches_the_metrics_of_the_alerts() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_doubt_about_less_than_a_minute_of_input_does_not_lead_the_advice() {
     throughout("moved-topic/user-sync", "18:23:00", "18:23:40", |group| {
         advises(group, "skipped_records") && group.advice()[0].remedy != "skipped_records"

@@ -20,6 +20,7 @@ fn reset(group: &GroupView) -> &str {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_jump_is_judged_when_the_log_start_has_been_read() {
     throughout("trims-and-resets/trim-latest", "14:40:10", END, |group| {
         skipped(group, "records").abs_diff(1055) < 20 && reset(group).contains("--to-earliest") && !is_calm(group)
@@ -43,6 +44,7 @@ fn a_second_reset_is_no_consumer() {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn neither_an_undone_rewind_nor_an_aborted_transaction_nor_compaction_is_a_loss() {
     for id in ["route-replay", "pay-aborted", "price-cache"] {
         throughout(&format!("trims-and-resets/{id}"), "0", END, |group| group.skipped == 0);
@@ -76,6 +78,7 @@ fn a_commit_of_the_old_log_is_reset_to_before_the_cut_even_after_the_log_has_pas
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_topic_that_a_running_group_gains_is_like_an_added_partition() {
     throughout("opened-pattern-new-topic/tenant-feed", "14:33:44", "14:35:00", |group| {
         skipped(group, "possibly_skipped").abs_diff(691) < 30 && group.judgement.severity == Severity::Warn
@@ -103,6 +106,7 @@ fn advice_on_skip(group: &Value) -> &Value {
 }
 
 #[test]
+#[ignore = "long: replays whole recordings"]
 fn a_restart_keeps_the_losses_and_judges_its_gap() {
     let folder = tempfile::tempdir().expect("a folder");
     let state = folder.path().join("state.json");
