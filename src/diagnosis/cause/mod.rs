@@ -316,8 +316,8 @@ impl Advice {
             && !compatible_with_scaling.iter().any(|remedy| self.is_from_remedy(remedy))
     }
 
-    /// Whether the advice names a cause that would remain under any other assignment. So would both suspects of a
-    /// pause in the commits. Advice to wait, or on where to look, does not rule out a plan.
+    /// Whether the advice names a cause that would remain under any other assignment, or only such suspects, as
+    /// for a partition that is left behind. Advice to wait, or on where to look, does not rule out a plan.
     fn rules_out_reassignment(&self) -> bool {
         self.rules_out_scaling()
             && !self.is_from_remedy(&catalog::AWAIT_EFFECT)

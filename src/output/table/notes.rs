@@ -96,10 +96,6 @@ impl Note {
     fn new(role: Role, words: impl Into<String>) -> Self {
         Self { role, wordings: vec![words.into()] }
     }
-
-    fn cell(&self, words: &str, cx: &CellContext<'_>) -> Cell {
-        Cell::from(words.to_owned()).styled(cx.look.style(self.role))
-    }
 }
 
 /// As many whole notes as fit, in their short forms if that saves one.
@@ -120,12 +116,16 @@ pub(crate) fn cell(row: GroupRow<'_>, cx: &CellContext<'_>) -> Cell {
             Some(within(shown, room, PLAIN_WORDINGS, cx)?.then(cx.highlighted(sign)))
         })
     };
-    let first = || notes.first().and_then(|note| Some(note.cell(note.wordings.last()?, cx)));
+    let first = || notes.first().and_then(|note| Some(cx.paint(note.role, note.wordings.last()?.clone())));
     (1..=notes.len()).rev().find_map(showing).or_else(first).unwrap_or_default()
 }
 
 /// The width at which the row shows its highlights and its critical notes, and the notes before them.
 pub(crate) fn width_for_highlights(row: GroupRow<'_>, cx: &CellContext<'_>) -> usize {
+    // Each draw asks this several times for every row, and most rows have no such note.
+    if !(row.group.is_highlighted() || row.group.loses_records_soon || lost(row.group).is_some()) {
+        return 0;
+    }
     let notes = notes(row, cx);
     let needs_room = |note: &Note| matches!(note.role, Role::Highlight | Role::Critical);
     let shown = notes.iter().rposition(needs_room).map_or(0, |last| last + 1);
@@ -151,13 +151,12 @@ fn within(notes: &[Note], room: usize, wordings: usize, cx: &CellContext<'_>) ->
     if width(&chosen) > room {
         return None;
     }
-    let cells = notes.iter().zip(chosen).map(|(note, words)| note.cell(words, cx));
+    let cells = notes.iter().zip(chosen).map(|(note, words)| cx.paint(note.role, words.clone()));
     cells.reduce(|all, next| all.then(", ").then(next))
 }
 
 /// The most important first. A narrow column has room for one or two.
 fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note> {
-    let (plain, highlight) = (Role::Text, Role::Highlight);
     let lost = lost(group).filter(|_| !cx.is_print);
     let lost = lost.map(|lost| Note::new(Role::Critical, format!("lost {}", count(lost))));
     let storm = rebalance::storm(group, cx.look).map(|(count, time)| {
@@ -166,39 +165,41 @@ fn notes(GroupRow { group, .. }: GroupRow<'_>, cx: &CellContext<'_>) -> Vec<Note
         if group.idle > 0 || group.has_metadata_news() {
             wordings.push(format!("{count} rebalances"));
         }
-        Note { role: highlight, wordings }
+        Note { role: Role::Highlight, wordings }
     });
-    let idle = (group.idle > 0).then(|| Note::new(highlight, format!("{} idle", group.idle)));
+    let idle = (group.idle > 0).then(|| Note::new(Role::Highlight, format!("{} idle", group.idle)));
     let hash = group.has_metadata_news().then(|| hash_note(group, cx));
     let cause = (!cx.is_print).then(|| cause(group)).flatten().map(|words| Note {
-        role: plain,
+        role: Role::Text,
         wordings: vec![words.to_owned(), words.replace("slow deployment", "deployment")],
     });
     let is_unexplained = cause.is_none() && !cx.is_print && says_cause_unknown(group);
-    let unknown = is_unexplained.then(|| Note::new(plain, CAUSE_UNKNOWN));
-    let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(plain, LAG_GROWS));
+    let unknown = is_unexplained.then(|| Note::new(Role::Text, CAUSE_UNKNOWN));
+    let grows = (group.is_falling_behind() && !cx.is_print).then(|| Note::new(Role::Text, LAG_GROWS));
     let silence = group.severity_assessment().reported_time_without_new_records().map(|time| Note {
-        role: if group.is_in_live_trouble() { Role::Warn } else { plain },
+        role: if group.is_in_live_trouble() { Role::Warn } else { Role::Text },
         wordings: vec![format!("{NO_INPUT} for {}", round_time(time)), NO_INPUT.to_owned()],
     });
     let excuse = if cx.is_print { None } else { excuse_note(group) };
     // In print, the column WHY has the reason.
-    let reason = if cx.is_print || cause.is_some() { None } else { reason(group).map(|words| Note::new(plain, words)) };
+    let reason =
+        if cx.is_print || cause.is_some() { None } else { reason(group).map(|words| Note::new(Role::Text, words)) };
     // The verdict of a row with old data is UNKNOWN, whatever it was.
-    let old = (!cx.is_fresh).then(|| Note::new(plain, OLD_DATA));
+    let old = (!cx.is_fresh).then(|| Note::new(Role::Text, OLD_DATA));
     let reason = if old.is_some() { None } else { reason };
     let deadline = if lost.is_some() || old.is_some() { None } else { deadline_note(group, cx) };
-    let found_stopped = group.is_found_stopped().then(|| Note::new(plain, folded::label(Fold::FoundStopped)));
+    let found_stopped = group.is_found_stopped().then(|| Note::new(Role::Text, folded::label(Fold::FoundStopped)));
     let migration = verdict::migration(group).map(|words| {
         let short = words.replace(" members", "");
-        Note { role: plain, wordings: vec![words, short] }
+        Note { role: Role::Text, wordings: vec![words, short] }
     });
     // The column makes room for all notes up to the last highlight, or up to a deadline in a critical row.
-    let mut news = [found_stopped, cause, storm, idle, hash, deadline];
-    if group.judgement.severity != Severity::Critical || old.is_some() {
-        // Only a critical row leads with its cause.
-        news.rotate_left(2);
-    }
+    let is_critical = group.judgement.severity == Severity::Critical && old.is_none();
+    let news = if is_critical {
+        [found_stopped, cause, storm, idle, hash, deadline]
+    } else {
+        [storm, idle, hash, deadline, found_stopped, cause]
+    };
     let rest = [silence, reason, grows, excuse, migration, unknown];
     [old, lost].into_iter().chain(news).chain(rest).flatten().collect()
 }
