@@ -1,6 +1,7 @@
 //! Dashboards that have watched the same groups for different times. They must say the same.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::time::Duration;
 
@@ -64,27 +65,39 @@ fn until(stops: i64, second: i64) -> Option<i64> {
     (second <= stops).then_some(end(second))
 }
 
-/// Writes the hour before the first look.
-fn write_past(kafka: &Cluster, begin: i64) {
-    kafka.create_topic(TOPIC, 1);
-    super::write(kafka, (TOPIC, 0), begin, 0..end(BEFORE));
-    for Reader { id, joins, commits, .. } in &FLEET {
-        let log = kafka.partition_of(id);
-        if *joins {
-            kafka.member_at(id, log, TOPIC, begin);
-        }
+/// Writes the records and the commits of these seconds, with their times.
+fn write_seconds(kafka: &Cluster, begin: i64, seconds: Range<i64>) {
+    super::write(kafka, (TOPIC, 0), begin, end(seconds.start)..end(seconds.end));
+    for Reader { id, commits, .. } in &FLEET {
         let at = |second: i64| Some((TOPIC, 0, commits(second)?, begin + second * 1000));
-        kafka.commit_at(id, log, &(0..BEFORE / EVERY).filter_map(|step| at(EVERY * step)).collect::<Vec<_>>());
+        let commits: Vec<_> = seconds.clone().step_by(EVERY as usize).filter_map(at).collect();
+        kafka.commit_at(id, kafka.partition_of(id), &commits);
     }
+}
+
+/// Writes the hour before the first look, and the time that this takes. Returns the second at which the past ends.
+fn write_past(kafka: &Cluster, begin: i64) -> i64 {
+    kafka.create_topic(TOPIC, 1);
+    for Reader { id, .. } in FLEET.iter().filter(|reader| reader.joins) {
+        kafka.member_at(id, kafka.partition_of(id), TOPIC, begin);
+    }
+    write_seconds(kafka, begin, 0..BEFORE);
     // The coordinator reads what was written.
     kafka.stop_broker(1);
     kafka.start_broker(1, &[]);
     kafka.wait_topic(TOPIC);
+    // The first transaction is slow, because it creates the log of transactions.
+    kafka.commit_as_members(&[]);
+    // On a slow machine, all this takes long enough to be a pause of every consumer. That would end a verdict for an early
+    // look, but not for a later one, which knows the past in longer steps.
+    let now = (now_ms() - begin) / 1000;
+    write_seconds(kafka, begin, BEFORE..now);
+    now
 }
 
-/// Goes on in the same way until the sender of `over` is dropped. Reports each round of commits.
-fn go_on(kafka: &Cluster, begin: i64, over: &Receiver<()>, rounds: &Sender<()>) {
-    let (mut written, mut committed) = (end(BEFORE), BEFORE);
+/// Goes on from the second `since` until the sender of `over` is dropped. Reports each round of commits.
+fn go_on(kafka: &Cluster, begin: i64, since: i64, over: &Receiver<()>, rounds: &Sender<()>) {
+    let (mut written, mut committed) = (end(since), since - EVERY);
     while over.recv_timeout(Duration::from_millis(200)) == Err(RecvTimeoutError::Timeout) {
         let second = (now_ms() - begin) / 1000;
         super::write(kafka, (TOPIC, 0), begin, written..end(second));
@@ -139,15 +152,15 @@ fn as_planned(view: &View) -> Result<(), String> {
 fn whoever_looks_sees_the_same() {
     let (proxy, kafka) = Proxy::before(ClusterSpec::one());
     let begin = now_ms() - BEFORE * 1000;
-    write_past(&kafka, begin);
+    let since = write_past(&kafka, begin);
     let (alive, over) = mpsc::channel::<()>();
     let (rounds, committed) = mpsc::channel();
     std::thread::scope(|scope| {
         // Dropped at the end, also if something here fails.
         let _alive = alive;
         let cluster = &kafka;
-        scope.spawn(move || go_on(cluster, begin, &over, &rounds));
-        // Nobody commits while the past is written. On a slow machine, a first look would find every commit overdue.
+        scope.spawn(move || go_on(cluster, begin, since, &over, &rounds));
+        // The coordinator finds the end of the past at its first commit, and loads its groups again.
         committed.recv().expect("a round of commits");
         let watched = Frames::collect(&kafka.bootstrap(), &["-g", "p.f.*"]);
         let killed = Frames::live(&kafka, "p.f.*");
