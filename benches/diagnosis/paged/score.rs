@@ -32,6 +32,12 @@ impl Views {
     fn seconds_at(&self, wall: Wall) -> f64 {
         (wall.0 - self.started_ms) as f64 / 1000.0
     }
+
+    /// How long the group's oldest unread record had waited in the view of this second, by the producer's schedule.
+    fn true_age_s(&self, fault: &Fault, second: i64) -> Option<f64> {
+        let (view, (_, group)) = (self.by_second.get(&second)?, self.of(fault, second, second).next()?);
+        Some(self.seconds_at(view.wall(view.now)?) - oldest_write_time_s(&fault.workload, group)?)
+    }
 }
 
 pub(super) fn print(recording: &Path, faults: &[Fault], started_ms: i64) {
@@ -76,8 +82,7 @@ fn print_first_look(views: &Views, faults: &[Fault]) {
     });
     let errors = faults.iter().flat_map(|fault| {
         views.of(fault, OPENED_S + 30, FIXED_S + 180).filter_map(|(second, group)| {
-            let view = &views.by_second[&second];
-            let truth = views.seconds_at(view.wall(view.now)?) - oldest_write_time_s(&fault.workload, group)?;
+            let truth = views.true_age_s(fault, second)?;
             let shown = group.time_lag.at_least().unwrap_or_default().as_secs_f64();
             (truth > 60.0).then(|| 100.0 * (shown - truth).abs() / truth)
         })
@@ -94,7 +99,14 @@ fn print_first_look(views: &Views, faults: &[Fault]) {
 }
 
 fn print_recoveries(views: &Views, faults: &[Fault]) {
-    let cured = || faults.iter().filter(|fault| matches!(fault.fix, Fix::Members(_) | Fix::Restart));
+    let fixed = || faults.iter().filter(|fault| matches!(fault.fix, Fix::Members(_) | Fix::Restart));
+    // Twice the members are not always enough: an assignor may leave some of them with two partitions.
+    let is_cured = |fault: &Fault| {
+        let [at_fix, at_end] = [FIXED_S, END_S].map(|second| views.true_age_s(fault, second).expect("commits"));
+        at_end < at_fix
+    };
+    print_count("fixes after which the oldest record is younger at the end", fixed(), is_cured);
+    let cured = || fixed().filter(|fault| is_cured(fault));
     let is_draining = |group: &GroupView| matches!(group.judgement.verdict, Verdict::CatchingUp | Verdict::Ok);
     let first = |fault, holds: &dyn Fn(&GroupView) -> bool| {
         views.of(fault, FIXED_S, END_S).find(|(_, group)| holds(group)).map_or(END_S, |(second, _)| second)
@@ -108,6 +120,7 @@ fn print_recoveries(views: &Views, faults: &[Fault]) {
         draining().all(is_draining) && draining().is_sorted_by_key(|group| group.judgement.severity.min(Severity::Note))
     });
     let uncured = faults.iter().filter(|fault| matches!(fault.fix, Fix::None | Fix::OneMember));
+    let uncured = uncured.chain(fixed().filter(|fault| !is_cured(fault)));
     print_count("no false recovery", uncured.filter(|fault| !fault.causes.is_empty()), |fault| {
         !views.of(fault, OPENED_S, END_S).any(|(_, group)| is_draining(group))
     });
