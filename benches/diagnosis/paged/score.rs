@@ -99,29 +99,28 @@ fn print_first_look(views: &Views, faults: &[Fault]) {
 }
 
 fn print_recoveries(views: &Views, faults: &[Fault]) {
-    let fixed = || faults.iter().filter(|fault| matches!(fault.fix, Fix::Members(_) | Fix::Restart));
-    // Twice the members are not always enough: an assignor may leave some of them with two partitions.
+    let has_fix = |fault: &Fault| matches!(fault.fix, Fix::Members(_) | Fix::Restart);
+    // Twice the members are not always enough: an assignor may still give some of them more than they can read.
     let is_cured = |fault: &Fault| {
-        let [at_fix, at_end] = [FIXED_S, END_S].map(|second| views.true_age_s(fault, second).expect("commits"));
-        at_end < at_fix
+        let age_s = |second| views.true_age_s(fault, second).expect("commits");
+        has_fix(fault) && age_s(END_S) < age_s(FIXED_S)
     };
-    print_count("fixes after which the oldest record is younger at the end", fixed(), is_cured);
-    let cured = || fixed().filter(|fault| is_cured(fault));
+    let fixed = faults.iter().filter(|fault| has_fix(fault));
+    print_count("fixes after which the oldest record is younger at the end", fixed, is_cured);
+    let (cured, uncured): (Vec<&Fault>, Vec<&Fault>) = faults.iter().partition(|fault| is_cured(fault));
     let is_draining = |group: &GroupView| matches!(group.judgement.verdict, Verdict::CatchingUp | Verdict::Ok);
     let first = |fault, holds: &dyn Fn(&GroupView) -> bool| {
         views.of(fault, FIXED_S, END_S).find(|(_, group)| holds(group)).map_or(END_S, |(second, _)| second)
     };
-    let times_until = |holds| cured().map(|fault| (first(fault, holds) - FIXED_S) as f64).collect();
+    let times_until = |holds| cured.iter().copied().map(|fault| (first(fault, holds) - FIXED_S) as f64).collect();
     let is_calm = |group: &GroupView| is_draining(group) && group.judgement.severity > Severity::Critical;
     print_spread("seconds from the fix to CATCHING UP", times_until(&is_draining));
     print_spread("seconds from the fix to the end of the page", times_until(&is_calm));
-    print_count("no relapse while it drains", cured(), |fault| {
+    print_count("no relapse while it drains", cured.iter().copied(), |fault| {
         let draining = || views.of(fault, first(fault, &is_draining), END_S).map(|(_, group)| group);
         draining().all(is_draining) && draining().is_sorted_by_key(|group| group.judgement.severity.min(Severity::Note))
     });
-    let uncured = faults.iter().filter(|fault| matches!(fault.fix, Fix::None | Fix::OneMember));
-    let uncured = uncured.chain(fixed().filter(|fault| !is_cured(fault)));
-    print_count("no false recovery", uncured.filter(|fault| !fault.causes.is_empty()), |fault| {
+    print_count("no false recovery", uncured.into_iter().filter(|fault| !fault.causes.is_empty()), |fault| {
         !views.of(fault, OPENED_S, END_S).any(|(_, group)| is_draining(group))
     });
 }
